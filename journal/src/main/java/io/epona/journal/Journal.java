@@ -184,7 +184,8 @@ public interface Journal extends JournalSegment.SegmentReferences, AutoCloseable
     long oldestEndPosition();
 
     /**
-     * The records of a segment, for another thread to read. For the newest segment, only the synced ones.
+     * The records of a segment, for another thread to read. For the newest segment, only the synced ones. Those of an
+     * older one may not be written yet, and then read as damaged; compare their end with {@link #syncedPosition}.
      *
      * @param position any position in the segment
      * @throws IllegalArgumentException if no segment contains the position

@@ -134,6 +134,11 @@ public record JournalSegment(String file, long basePosition, int length, long cr
             return end;
         }
 
+        /** The remaining records before a position, which is the start of a record or the end of the log. */
+        public SegmentRecords before(long limit) {
+            return new SegmentRecords(directory, limiter, journalId, segment, position, Math.min(end, limit), damage);
+        }
+
         /**
          * Advances to the next record. Blocks while the file is read.
          *

@@ -80,6 +80,11 @@ class CoreSimulationMoreSeedsTest {
         check.run(Seeds.fixed(717_525_729_670L));
     }
 
+    @Test
+    void shouldBackUpASegmentThatFillsUpAfterTheSnapshot() {
+        check.run(Seeds.fixed(114_671_772_916L));
+    }
+
     @TestFactory
     Stream<DynamicTest> shouldDoWhatTheModelPredicts() {
         LongStream seeds = LongStream.rangeClosed(1, SEED_COUNT).map(seed -> CoreSimulationTest.SEED_COUNT + seed);

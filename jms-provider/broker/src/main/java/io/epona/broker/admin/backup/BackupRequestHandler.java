@@ -151,14 +151,15 @@ public final class BackupRequestHandler {
         } else if (pendingReadCount >= 2 * SnapshotLeases.LIMIT) {
             throw rejection("too many reads of backups are pending: count=" + pendingReadCount);
         }
-        SegmentRecords records = journal.records(position);
+        // The rest of a segment that has filled up since the snapshot may not be written yet.
+        SegmentRecords records = journal.records(position).before(lease.end());
         leases.renew(lease, records.segment().basePosition());
         long oldestPosition = journal.oldestPosition();
         pendingReadCount++;
         loop.offload(() -> {
             try {
                 files.forgetBefore(oldestPosition);
-                Optional<BackupChunk> chunk = files.read(records, range, lease.end());
+                Optional<BackupChunk> chunk = files.read(records, range);
                 return () -> onRead(request, range, chunk, null);
             } catch (IOException | RuntimeException e) {
                 return () -> onRead(request, range, Optional.empty(), e);

@@ -27,9 +27,9 @@ final class SnapshotFileReader {
     }
 
     /** Returns nothing if the segment has a damaged record. */
-    Optional<BackupChunk> read(SegmentRecords records, BackupRange range, long snapshotEnd) throws IOException {
+    Optional<BackupChunk> read(SegmentRecords records, BackupRange range) throws IOException {
         JournalSegment segment = records.segment();
-        long recordsEnd = Math.min(records.end(), snapshotEnd);
+        long recordsEnd = records.end();
         int length = (int) Math.max(0, Math.min(range.maxLength(), recordsEnd - range.position()));
         Optional<byte[]> content = range.isDigest()
                 ? digest(records, range.position(), length)
