@@ -848,6 +848,11 @@ CLSS public final io.epona.broker.users.BuiltInMonitor
 fld public final static io.epona.broker.users.User USER
 supr java.lang.Object
 
+CLSS public final io.epona.broker.users.DeadLetterSources
+cons public init(io.epona.broker.settings.DestinationSettings,java.util.function.Function<java.lang.String,java.util.List<io.epona.broker.users.PermissionScope>>,java.util.function.Predicate<java.lang.String>)
+meth public static io.epona.broker.users.DeadLetterSources of(io.epona.broker.settings.DestinationSettings)
+supr java.lang.Object
+
 CLSS public final io.epona.broker.users.DirectoryAuthenticator
 cons public init(io.epona.broker.users.DirectorySettings)
 meth public boolean isLoginOf(io.epona.broker.users.User,io.epona.protocol.LoginMechanism,java.lang.String,java.lang.String)
@@ -1023,6 +1028,7 @@ meth public boolean hasRights()
 meth public boolean hasRules()
 meth public boolean isAnonymousAllowed()
 meth public boolean isConfigured()
+meth public boolean isDeniedReading(io.epona.broker.users.User,io.epona.broker.users.PermissionScope,io.epona.broker.users.DeadLetterSources)
 meth public boolean isExemptFromQuotas(io.epona.broker.users.User)
 meth public boolean isMonitor(io.epona.broker.users.User)
 meth public boolean mayAdministerAllQueues(io.epona.broker.users.User)
@@ -1030,10 +1036,13 @@ meth public boolean mayAllSendersCreate(io.epona.broker.users.PermissionScope)
 meth public boolean mayAllUsersCreate(io.epona.broker.users.PermissionScope)
 meth public boolean mayReadAllMessages(io.epona.broker.users.User)
 meth public boolean mayReadMessages(io.epona.broker.users.User,io.epona.broker.users.PermissionScope)
+meth public boolean mayReadMessages(io.epona.broker.users.User,io.epona.broker.users.PermissionScope,io.epona.broker.users.DeadLetterSources)
+meth public boolean restricts(io.epona.broker.users.User)
 meth public boolean supports(io.epona.protocol.LoginMechanism)
 meth public boolean verifiesSenders()
 meth public int accessHash()
 meth public io.epona.broker.users.AuthorizationDecision decide(io.epona.broker.users.User,io.epona.broker.users.Permission,io.epona.broker.users.PermissionScope)
+meth public io.epona.broker.users.AuthorizationDecision decide(io.epona.broker.users.User,io.epona.broker.users.Permission,io.epona.broker.users.PermissionScope,io.epona.broker.users.DeadLetterSources)
 meth public io.epona.broker.users.DirectoryAuthenticator directory()
 meth public io.epona.broker.users.User ofCertificate(java.util.List<java.lang.String>)
 meth public io.epona.broker.users.User user(java.lang.String)

@@ -14,9 +14,9 @@ public final class MessageConverter {
     private final InstantSource clock;
 
     /** @param clock for the times in messages */
-    public MessageConverter(InstantSource clock, boolean verifiesSenders) {
+    public MessageConverter(InstantSource clock, boolean hasUsers, boolean verifiesSenders) {
         this.inbound = new AmqpToEpona(verifiesSenders);
-        this.outbound = new EponaToAmqp(verifiesSenders);
+        this.outbound = new EponaToAmqp(hasUsers, verifiesSenders);
         this.clock = clock;
     }
 

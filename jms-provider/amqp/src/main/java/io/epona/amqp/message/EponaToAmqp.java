@@ -21,9 +21,12 @@ public final class EponaToAmqp {
 
     private final AmqpWriter out = new AmqpWriter();
     private final BareMessageWriter bareMessage = new BareMessageWriter(out);
+    private final boolean hasUsers;
     private final boolean verifiesSenders;
 
-    public EponaToAmqp(boolean verifiesSenders) {
+    /** @param hasUsers whether the core checks {@code JMSXUserID}, so that an envelope must name no other sender */
+    public EponaToAmqp(boolean hasUsers, boolean verifiesSenders) {
+        this.hasUsers = hasUsers;
         this.verifiesSenders = verifiesSenders;
     }
 
@@ -38,12 +41,16 @@ public final class EponaToAmqp {
         ByteBuffer body = Objects.requireNonNullElseGet(decoded.body(), () -> ByteBuffer.allocate(0));
         ByteBuffer encodedEnvelope = decoded.envelope();
         Envelope envelope = encodedEnvelope == null ? null : Envelope.decode(encodedEnvelope, body.remaining());
-        if (envelope == null || !verifiesSenders && !decoded.properties().containsKey(SenderProperties.STAMP)) {
+        boolean isStamped = verifiesSenders || decoded.properties().containsKey(SenderProperties.STAMP);
+        if (envelope == null || !isStamped && !hasUsers) {
             return write(decoded, body, envelope, deliveryCount, nowMs);
         }
         try {
             String user = decoded.properties().get(SenderProperties.USER_ID) instanceof String name ? name : null;
-            return SenderFields.replace(write(decoded, body, envelope, deliveryCount, nowMs), user, out);
+            byte[] payload = write(decoded, body, envelope, deliveryCount, nowMs);
+            return isStamped || SenderFields.namesAnother(payload, user)
+                    ? SenderFields.replace(payload, user, out)
+                    : payload;
         } catch (InvalidMessageException e) {
             // The gateway has not written this envelope, and a receiver might find another sender in it.
             return write(decoded, body, null, deliveryCount, nowMs);

@@ -4,6 +4,8 @@ import io.epona.gateway.message.InvalidMessageException;
 import io.epona.protocol.message.SenderProperties;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Objects;
 
 /**
  * The places where an AMQP message names its sender: the field user-id, and application properties named JMSXUserID.
@@ -25,6 +27,36 @@ final class SenderFields {
                                 + SenderProperties.USER_ID);
             }
         }
+    }
+
+    /**
+     * Whether a receiver could find another sender in a payload than the one that the core has checked.
+     *
+     * @param user null for none
+     * @throws InvalidMessageException as {@link #replace} does
+     */
+    static boolean namesAnother(byte[] payload, String user) throws InvalidMessageException {
+        MessageSections sections = new MessageSections(payload);
+        ListFields fields = sections.properties();
+        fields.next();
+        byte[] userId = fields.next("user-id", byte[].class);
+        if (userId != null
+                && userId.length > 0
+                && (user == null || !Arrays.equals(userId, user.getBytes(StandardCharsets.UTF_8)))) {
+            return true;
+        }
+        AmqpReader in = new AmqpReader(sections.applicationProperties());
+        for (int left = in.enter(); left > 0; left -= 2) {
+            Object key = in.scalar();
+            if (!(key instanceof String) || key.equals(SenderProperties.STAMP)) {
+                return true;
+            } else if (!key.equals(SenderProperties.USER_ID)) {
+                in.skip();
+            } else if (!Objects.equals(in.scalar(), user)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

@@ -81,6 +81,6 @@ final class AmqpBytes {
     }
 
     static byte[] deliver(byte[] stored) throws InvalidMessageException {
-        return new EponaToAmqp(false).convert(stored, 1, NOW_MS);
+        return new EponaToAmqp(false, false).convert(stored, 1, NOW_MS);
     }
 }

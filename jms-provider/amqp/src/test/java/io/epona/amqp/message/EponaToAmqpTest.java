@@ -110,7 +110,7 @@ class EponaToAmqpTest {
                 new DeliveryAnnotations(Map.of(Symbol.valueOf("x-opt-hop"), 1)),
                 annotation("x-opt-trace", List.of(1, 2))));
 
-        byte[] delivered = new EponaToAmqp(false).convert(stored, 3, NOW_MS + 200);
+        byte[] delivered = new EponaToAmqp(false, false).convert(stored, 3, NOW_MS + 200);
 
         Header header = section(delivered, Header.class);
         assertEquals(
@@ -191,7 +191,7 @@ class EponaToAmqpTest {
 
     @Test
     void shouldBeReusableAfterALongAndAMalformedMessage() throws Exception {
-        EponaToAmqp converter = new EponaToAmqp(false);
+        EponaToAmqp converter = new EponaToAmqp(false, false);
         byte[] plain = jmsMessage().encode();
         byte[] longMap = jmsMessage()
                 .body(BodyKind.MAP, ByteBuffer.wrap(Values.encode(Map.of("k", new byte[100_000]))))

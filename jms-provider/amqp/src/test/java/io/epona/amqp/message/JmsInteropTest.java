@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.amqp.TestBrokers;
 import io.epona.broker.EponaBroker;
+import io.epona.testing.production.Login;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSConsumer;
@@ -115,7 +116,7 @@ class JmsInteropTest {
         sent.setJMSReplyTo(from.createTopic("replies"));
         sent.setStringProperty("JMSXGroupID", "group");
         sent.setIntProperty("JMSXGroupSeq", 2);
-        sent.setStringProperty("JMSXUserID", "alice");
+        sent.setStringProperty("JMSXUserID", Login.APPLICATION.user());
         for (int i = 0; i < PROPERTY_VALUES.size(); i++) {
             sent.setObjectProperty("p" + i, PROPERTY_VALUES.get(i));
         }

@@ -8,6 +8,7 @@ import static io.epona.protocol.message.SenderProperties.STAMP;
 import static io.epona.protocol.message.SenderProperties.USER_ID;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -47,7 +48,7 @@ class SenderFieldsTest {
     private static byte[] deliver(GatewayMessage message, String user) throws InvalidMessageException {
         message.properties().compute(USER_ID, (name, claimed) -> user);
         message.properties().compute(STAMP, (name, claimed) -> user);
-        return new EponaToAmqp(true).convert(message.encode(), 1, NOW_MS);
+        return new EponaToAmqp(true, true).convert(message.encode(), 1, NOW_MS);
     }
 
     @Test
@@ -87,6 +88,21 @@ class SenderFieldsTest {
         assertEquals(
                 Map.of("id", 1), section(payload, ApplicationProperties.class).getValue());
         assertEquals("text", section(payload, AmqpValue.class).getValue());
+    }
+
+    @Test
+    void shouldChangeAnUnstampedMessageOnlyIfItsEnvelopeNamesAnUncheckedSender() throws Exception {
+        EponaToAmqp withLogins = new EponaToAmqp(true, false);
+        byte[] honest = AmqpBytes.stored(userId("alice"), claim("alice"), BODY).encode();
+        assertArrayEquals(new EponaToAmqp(false, false).convert(honest, 1, NOW_MS), withLogins.convert(honest, 1, NOW_MS));
+
+        for (GatewayMessage hiding : List.of(
+                AmqpBytes.stored(userId("root"), BODY),
+                AmqpBytes.stored(claim("root"), BODY),
+                AmqpBytes.stored(claim(List.of("root")), BODY))) {
+            hiding.properties().remove(USER_ID);
+            assertFalse(new String(withLogins.convert(hiding.encode(), 1, NOW_MS), ISO_8859_1).contains("root"));
+        }
     }
 
     @Test

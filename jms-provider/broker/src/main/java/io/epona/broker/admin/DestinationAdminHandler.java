@@ -33,6 +33,8 @@ import java.util.Map;
 
 /** Lists, creates, configures and deletes queues and topics. Each request is authorized separately. Event loop only. */
 public final class DestinationAdminHandler {
+    private static final List<String> TARGET_KEYS = List.of("deadLetterQueue", "expiryQueue");
+
     private final DestinationRegistry destinations;
     private final AccessControl access;
     private final DestinationLister lister;
@@ -42,13 +44,18 @@ public final class DestinationAdminHandler {
     private final RouteValidator routes;
     private final EffectsSchemaVersions versions;
 
+    /** Closes the consumers that may no longer read their queues. */
+    private final Runnable reauthorizeClients;
+
     public DestinationAdminHandler(
             DestinationRegistry destinations,
             AccessControl access,
             DestinationDeleter deleter,
             HeapBudget heap,
             DuplicateFilter duplicates,
-            EffectsSchemaVersions versions) {
+            EffectsSchemaVersions versions,
+            Runnable reauthorizeClients) {
+        this.reauthorizeClients = reauthorizeClients;
         this.destinations = destinations;
         this.access = access;
         this.lister = new DestinationLister(destinations);
@@ -209,6 +216,9 @@ public final class DestinationAdminHandler {
         onChanged(request, kind, name, DefinitionChange.PROPERTIES_SET);
         request.authorizer().audit(auditEvent(changes), "destination", scope(kind, name), "properties", changes);
         request.doneWhenDurable();
+        if (access.hasPermissionRules() && TARGET_KEYS.stream().anyMatch(changes::containsKey)) {
+            reauthorizeClients.run();
+        }
     }
 
     /** An older node stops at a key that it does not know. */
@@ -240,7 +250,7 @@ public final class DestinationAdminHandler {
      */
     private static void requireTargets(AdminRequest request, String name, Map<String, String> changes)
             throws RequestRejectedException {
-        for (String key : List.of("deadLetterQueue", "expiryQueue")) {
+        for (String key : TARGET_KEYS) {
             String pattern = changes.get(key);
             if (pattern != null && !pattern.isEmpty()) {
                 String target = DeliveryPolicy.queueOf(pattern, name);

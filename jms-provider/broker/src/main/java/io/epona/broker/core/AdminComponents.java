@@ -79,7 +79,8 @@ final class AdminComponents {
                         deleter,
                         core.flow.throttle().heap(),
                         core.router.duplicates(),
-                        effects.versions()),
+                        effects.versions(),
+                        core.connections::onUsersChanged),
                 bulkOperations,
                 new SubscriptionAdminHandler(destinations, core.catchUp, bulkOperations, deleter),
                 new ReplayRequestHandler(

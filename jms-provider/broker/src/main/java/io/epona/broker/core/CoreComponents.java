@@ -83,6 +83,7 @@ import io.epona.broker.transaction.xa.XaBranchCompleter;
 import io.epona.broker.transaction.xa.XaBranchDeadLetterSender;
 import io.epona.broker.transaction.xa.XaReplayWindows;
 import io.epona.broker.transaction.xa.XaVerbDispatcher;
+import io.epona.broker.users.DeadLetterSources;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalOpenException;
 import java.util.ArrayList;
@@ -154,7 +155,10 @@ final class CoreComponents {
         this.storage = new StorageReleaser(state.references(), state.memory(), journal.reads(), loop);
         this.delivery = new DeliveryComponents(state, indexedJournal, storage, throttle, loop, clock);
         this.deliveries = delivery.scheduler;
-        this.access = new AccessControl(settings.users(), new LoginFailureBackoff(clock));
+        this.access = new AccessControl(
+                settings.users(),
+                new LoginFailureBackoff(clock),
+                new DeadLetterSources(settings.destinations(), policies::sourcesByProperties, destinations::hasTopic));
         this.awaitingDurability = new ResponsesAwaitingDurability(delivery.stages);
         this.flow = new FlowControl(loop, throttle, settings.limits().producerWindow());
         recovered.onWork(this::onWork);

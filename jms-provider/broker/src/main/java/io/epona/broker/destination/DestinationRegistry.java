@@ -469,6 +469,15 @@ public final class DestinationRegistry {
         return topics.get(name);
     }
 
+    /** Whether a topic has this name, or matches this pattern. */
+    public boolean hasTopic(String name) {
+        if (!NamePattern.isPattern(name)) {
+            return findTopic(name) != null;
+        }
+        NamePattern pattern = NamePattern.of(name);
+        return topics().stream().anyMatch(topic -> pattern.matches(topic.name()));
+    }
+
     /** The queue with this number, or null if it has been deleted. */
     public MessageQueue queueByNumber(int number) {
         return numbers.queue(number);

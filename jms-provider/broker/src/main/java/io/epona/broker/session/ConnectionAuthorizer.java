@@ -145,7 +145,7 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
 
     @Override
     public boolean has(Permission permission, PermissionScope scope) {
-        return access.users().decide(user, permission, scope).isAllowed();
+        return access.decide(user, permission, scope).isAllowed();
     }
 
     /** Returns a durable subscription, provided that the client has a permission on its topic. */
@@ -171,20 +171,18 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
 
     @Override
     public boolean mayReadMessages(PermissionScope destination) {
-        return access.users().mayReadMessages(user, destination);
+        return access.users().mayReadMessages(user, destination, access.deadLetterSources());
     }
 
     @Override
     public boolean mayTrace(PermissionScope destination) {
         return has(Permission.ADMINISTER, destination)
-                || !access.users()
-                        .decide(user, destination.readPermission(), destination)
-                        .isDeniedByRule();
+                || !access.users().isDeniedReading(user, destination, access.deadLetterSources());
     }
 
     @Override
     public void require(Permission permission, PermissionScope scope) throws RequestRejectedException {
-        AuthorizationDecision decision = access.users().decide(user, permission, scope);
+        AuthorizationDecision decision = access.decide(user, permission, scope);
         if (!decision.isAllowed()) {
             auditDenial(permission, scope, decision);
             throw new RequestRejectedException(
@@ -234,13 +232,23 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
         }
     }
 
+    /** Whether the client may lack the permission to send to a destination, or to create it by using it. */
+    public boolean isRestricted() {
+        return access.users().restricts(user);
+    }
+
+    /** Whether the broker has logins, and so can tell a true {@code JMSXUserID} from a false one. */
+    boolean knowsSenders() {
+        return access.users().isConfigured();
+    }
+
     boolean verifiesSenders() {
         return access.users().verifiesSenders();
     }
 
     /** Audits the lack of a permission whose error the caller words itself. */
     void auditDenial(Permission permission, PermissionScope scope) {
-        auditDenial(permission, scope, access.users().decide(user, permission, scope));
+        auditDenial(permission, scope, access.decide(user, permission, scope));
     }
 
     private void auditDenial(Permission permission, PermissionScope scope, AuthorizationDecision decision) {
@@ -254,7 +262,7 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
 
     /** Whether {@link #checkSend} would pass. */
     public boolean maySend(PermissionScope destination) {
-        return !access.users().hasRights() || has(Permission.SEND, destination);
+        return !isRestricted() || has(Permission.SEND, destination);
     }
 
     /** Whether the client administers the destination of a queue or subscription. A denial is not audited. */
@@ -286,7 +294,7 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
     }
 
     private void requireSend(String name, boolean isQueue) throws RequestRejectedException {
-        if (!access.users().hasRights()) {
+        if (!isRestricted()) {
             return;
         }
         Set<String> known = isQueue ? sendQueues : sendTopics;
@@ -354,12 +362,12 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
 
     @Override
     public boolean mayCreate(PermissionScope destination) {
-        return !access.users().hasRights() || has(Permission.CREATE, destination);
+        return !isRestricted() || has(Permission.CREATE, destination);
     }
 
     /** Rejects the request unless the client has the permission to create the destination. */
     void requireCreate(String name, boolean isQueue) throws RequestRejectedException {
-        if (access.users().hasRights()) {
+        if (isRestricted()) {
             require(Permission.CREATE, isQueue ? PermissionScope.queue(name) : PermissionScope.topic(name));
         }
     }

@@ -45,6 +45,11 @@ final class SendBatch {
         return parser.parse(message, messages.get(tail++));
     }
 
+    /** Parses a message in place of the one that was added last. */
+    SentMessage replaceLast(StoredMessage message) {
+        return parser.parse(message, messages.get(tail - 1));
+    }
+
     SendMode mode() {
         return mode;
     }

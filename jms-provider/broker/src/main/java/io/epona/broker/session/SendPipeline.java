@@ -42,7 +42,7 @@ public final class SendPipeline {
 
     private final SendingConnectionIdentity sender;
     private final ConnectionAuthorizer authorizer;
-    /** Null unless the broker verifies senders. */
+    /** Null unless the broker has logins. */
     private final SenderVerifier verifier;
 
     private final TransactionSendBuffer transaction;
@@ -78,7 +78,7 @@ public final class SendPipeline {
             FlowControl flow) {
         this.sender = connection.sender();
         this.authorizer = connection.authorizer();
-        this.verifier = authorizer.verifiesSenders() ? connection.senderVerifier() : null;
+        this.verifier = authorizer.knowsSenders() ? connection.senderVerifier() : null;
         this.received = received;
         this.validator = validator;
         this.transaction = transaction;
@@ -149,17 +149,19 @@ public final class SendPipeline {
      * Adds an intact message to the batch. A forged one is rejected only when it is due, since outcomes are in order.
      */
     private void add(StoredMessage message) {
+        SentMessage sent = received.add(message);
         if (verifier == null) {
-            received.add(message);
             return;
         }
         try {
-            StoredMessage stamped = verifier.stamp(message, received.mode() != SendMode.UNCONFIRMED);
-            int growth = stamped.length() - message.length();
-            credit.resize(growth);
-            received.add(stamped).setVerdict(new SentMessage.Verdict(growth, null));
+            StoredMessage checked = verifier.check(sent, received.mode() != SendMode.UNCONFIRMED);
+            if (checked != message) {
+                int growth = checked.length() - message.length();
+                credit.resize(growth);
+                received.replaceLast(checked).setVerdict(new SentMessage.Verdict(growth, null));
+            }
         } catch (RequestRejectedException e) {
-            received.add(message).setVerdict(new SentMessage.Verdict(0, e));
+            sent.setVerdict(new SentMessage.Verdict(0, e));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.epona.broker.session;
 
+import io.epona.broker.destination.delivery.SentMessage;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.users.Permission;
@@ -8,6 +9,7 @@ import io.epona.buffer.NioBuffer;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.message.ClaimedProperties;
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.message.EncodedMessage.MessagePart;
 import io.epona.protocol.message.ImportedMessageFlag;
@@ -20,7 +22,8 @@ import java.util.Map;
 import java.util.function.IntSupplier;
 
 /**
- * Decides the {@code JMSXUserID} of what one connection sends. Event loop only.
+ * Decides the {@code JMSXUserID} of what one connection sends to a broker with logins. A broker that verifies senders
+ * names the sender of every message; any other checks only the messages that name one. Event loop only.
  *
  * <p>It is decided once, when a message or a schedule enters the broker. Every later copy keeps the properties, so
  * nothing else needs to know the sender.
@@ -28,52 +31,69 @@ import java.util.function.IntSupplier;
 public final class SenderVerifier {
     private final ConnectionAuthorizer authorizer;
     private final IntSupplier protocolVersion;
+    private final OriginVerifier origins;
 
     SenderVerifier(ConnectionAuthorizer authorizer, IntSupplier protocolVersion) {
         this.authorizer = authorizer;
         this.protocolVersion = protocolVersion;
+        this.origins = new OriginVerifier(authorizer);
     }
 
     /**
-     * Returns a message as it is to be stored. Its checksum must have been verified, since a stamped copy has a new
-     * one.
+     * Returns a message as it is to be stored, which is the same object if nothing changes. Its checksum must have been
+     * verified, since a copy has a new one.
      *
      * @param isRejectable false if the client awaits no outcome. Its call has returned, so it is better to correct a
      *     false name than to lose the message
      */
-    StoredMessage stamp(StoredMessage message, boolean isRejectable) throws RequestRejectedException {
-        EncodedMessage encoded = new EncodedMessage();
-        if (!encoded.wrap(message.buffer(), message.offset(), message.length()) || !encoded.isWellFormed()) {
-            // It ends the connection when it is due.
-            return message;
+    StoredMessage check(SentMessage sent, boolean isRejectable) throws RequestRejectedException {
+        StoredMessage message = sent.stored();
+        int claims = sent.claims();
+        if (authorizer.verifiesSenders() ? sent.isWellFormed() : (claims & ~ClaimedProperties.ORIGIN) != 0) {
+            message = stamp(message, (claims & ClaimedProperties.STAMP) != 0, isRejectable);
         }
+        return (claims & ClaimedProperties.ORIGIN) != 0 && authorizer.isRestricted()
+                ? origins.withoutForgery(message)
+                : message;
+    }
+
+    private StoredMessage stamp(StoredMessage message, boolean hasStamp, boolean isRejectable)
+            throws RequestRejectedException {
+        EncodedMessage encoded = new EncodedMessage();
+        encoded.wrap(message.buffer(), message.offset(), message.length());
         Claim claim = claimOf(encoded);
+        boolean namesAll = authorizer.verifiesSenders();
         boolean isImported = ImportedMessageFlag.isSet(message.buffer(), message.offset());
         boolean namesAnother = claim.isPresent() && !isOwn(claim.name()) && (isImported || !claim.isInherited());
+        // A true claim stays as it was sent, which keeps the signature of an AMQP message valid.
+        boolean needsStamp = namesAll || hasStamp;
         if (namesAnother || isImported) {
             String name = encoded.text(MessagePart.DESTINATION);
             PermissionScope scope = encoded.isForQueue() ? PermissionScope.queue(name) : PermissionScope.topic(name);
             if (authorizer.has(Permission.IMPERSONATE, scope)) {
                 // An import restores a message as it was, even without a sender.
-                return isImported || claim.name() == null ? message : copy(encoded, claim, claim.name());
+                return isImported || claim.name() == null || !needsStamp ? message : copy(encoded, claim, claim.name());
             } else if (namesAnother) {
                 RequestRejectedException forgery = forgery(claim.name(), scope);
-                if (isRejectable) {
+                // Unless all messages have a stamp, a forwarder cannot be told from a forger.
+                if (isRejectable && (namesAll || isImported)) {
                     throw forgery;
                 }
             }
         }
-        return copy(encoded, claim, ownName());
+        return needsStamp || namesAnother
+                ? copy(encoded, claim, namesAll || claim.isPresent() ? ownName() : null)
+                : message;
     }
 
     /** Returns the properties of a schedule's messages, whose sender is whoever creates the schedule. */
     public Map<String, String> stamp(Map<String, String> properties, PermissionScope destination)
             throws RequestRejectedException {
-        if (!authorizer.verifiesSenders()) {
+        if (!authorizer.knowsSenders()) {
             return properties;
         }
         Map<String, String> stamped = new LinkedHashMap<>();
-        String sender = ownName();
+        String sender = authorizer.verifiesSenders() ? ownName() : null;
         for (Map.Entry<String, String> property : properties.entrySet()) {
             if (!SenderStamper.isUserId(property.getKey())) {
                 stamped.put(property.getKey(), property.getValue());
@@ -83,9 +103,12 @@ public final class SenderVerifier {
                 throw forgery(property.getValue(), destination);
             }
         }
-        stamped.remove(SenderProperties.STAMP);
+        origins.removeForgery(stamped, destination);
+        boolean hasStamp = stamped.remove(SenderProperties.STAMP) != null;
         if (sender != null) {
             stamped.put(SenderProperties.USER_ID, sender);
+        }
+        if (sender != null && (hasStamp || authorizer.verifiesSenders())) {
             stamped.put(SenderProperties.STAMP, sender);
         }
         return stamped;

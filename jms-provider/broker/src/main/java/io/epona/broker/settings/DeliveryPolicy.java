@@ -17,7 +17,7 @@ import io.epona.protocol.text.Utf8;
  * @param maxRedeliveryDelayMs the longest delay, before jitter
  * @param redeliveryJitter the fraction by which a delay is randomly lengthened or shortened, 0 to 1
  * @param deadLetterQueue the dead-letter queue, in which {@code *} stands for the destination's name; empty to discard
- *     such messages
+ *     such messages. A leading {@code queue://} is removed
  * @param expiryQueue the queue for expired messages, in the same form
  */
 public record DeliveryPolicy(
@@ -50,6 +50,8 @@ public record DeliveryPolicy(
         check("redeliveryBackoff", redeliveryBackoff, 1, MAX_BACKOFF);
         check("maxRedeliveryDelayMs", maxRedeliveryDelayMs, 0, MAX_DELAY_MS);
         check("redeliveryJitter", redeliveryJitter, 0, 1);
+        deadLetterQueue = QueueTemplates.withoutScheme(deadLetterQueue);
+        expiryQueue = QueueTemplates.withoutScheme(expiryQueue);
     }
 
     /** Returns a copy that dead-letters a message after this many deliveries; 0 for no limit. */
@@ -149,7 +151,8 @@ public record DeliveryPolicy(
     /**
      * The queue that a pattern such as {@code DLQ.*} names for a destination. A name that gets too long is truncated.
      */
-    public static String queueOf(String pattern, String destination) {
+    public static String queueOf(String template, String destination) {
+        String pattern = QueueTemplates.withoutScheme(template);
         int at = pattern.indexOf(PLACEHOLDER);
         String name = at < 0 ? pattern : pattern.substring(0, at) + destination + pattern.substring(at + 1);
         return Utf8.truncate(name, Protocol.MAX_NAME_LENGTH);

@@ -2,6 +2,7 @@ package io.epona.broker.settings;
 
 import io.epona.broker.settings.key.AllowedValues;
 import io.epona.broker.settings.key.DestinationKey;
+import io.epona.broker.settings.pattern.QueueTemplates;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.text.QuantityUnit;
 import java.math.BigDecimal;
@@ -111,8 +112,14 @@ public record DestinationProperties(SortedMap<String, String> values) {
         return switch (allowedFor(name).kind()) {
             case WHOLE, DECIMAL -> new BigDecimal(one).compareTo(new BigDecimal(other)) == 0;
             case NAMES -> one.replaceAll("\\s", "").equals(other.replaceAll("\\s", ""));
-            case WORD, TEXT -> one.equals(other);
+            case WORD, TEXT -> plain(name, one).equals(plain(name, other));
         };
+    }
+
+    private static String plain(String name, String value) {
+        boolean isQueue =
+                name.equals(DestinationKey.DEAD_LETTER_QUEUE.key()) || name.equals(DestinationKey.EXPIRY_QUEUE.key());
+        return isQueue ? QueueTemplates.withoutScheme(value) : value;
     }
 
     /** Whether no property is set. */
@@ -122,7 +129,7 @@ public record DestinationProperties(SortedMap<String, String> values) {
 
     /**
      * Returns a copy with changes applied. A size or duration with a unit is stored as a plain number, which is all
-     * that older cluster nodes can read.
+     * that older cluster nodes can read, and a queue's name without {@code queue://}.
      *
      * @param changes by key; a null value removes the key
      * @throws IllegalArgumentException as the constructor does
@@ -134,7 +141,7 @@ public record DestinationProperties(SortedMap<String, String> values) {
             if (value == null) {
                 changed.remove(key);
             } else {
-                changed.put(key, unit == null ? value : unit.toPlain(value));
+                changed.put(key, unit == null ? value : unit.toPlain(plain(key, value)));
             }
         });
         return new DestinationProperties(changed);

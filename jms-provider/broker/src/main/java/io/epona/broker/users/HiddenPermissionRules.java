@@ -9,31 +9,46 @@ import java.util.Set;
 /**
  * Finds the destinations of a rule that earlier rules decide for all of its roles and permissions, at least once the
  * other way. A rule that is only partly hidden has an ordinary exception, and one that is only repeated does no harm.
+ *
+ * <p>A deny rule is also hidden if it comes too late to make an exception to a wider allow rule, and the rest of what
+ * it denies is allowed by no later rule anyway.
  */
 final class HiddenPermissionRules {
     private HiddenPermissionRules() {}
 
-    static List<String> describe(List<PermissionRule> rules) {
-        List<String> warnings = new ArrayList<>();
-        List<PermissionRule> allowing = new ArrayList<>();
-        List<PermissionRule> denying = new ArrayList<>();
+    /** A destination of the rule in one line, which the rule in an earlier line decides. */
+    record Hidden(int line, PermissionScope destination, int byLine) {}
+
+    /** @param isAllowing whether to find allow rules or deny rules */
+    static List<Hidden> find(List<PermissionRule> rules, boolean isAllowing) {
+        List<Hidden> found = new ArrayList<>();
+        List<PermissionRule> opposite = new ArrayList<>();
         for (int i = 0; i < rules.size(); i++) {
             PermissionRule rule = rules.get(i);
+            if (rule.isAllowing() != isAllowing) {
+                opposite.add(rule);
+                continue;
+            }
             for (DestinationPattern destination : rule.destinations()) {
                 // This filter avoids comparing all pairs in a generated file of thousands of allow rules.
-                if ((rule.isAllowing() ? denying : allowing).stream().anyMatch(other -> covers(other, destination))) {
-                    hidingRule(rule, destination, rules.subList(0, i))
-                            .ifPresent(first -> warnings.add(warning(rule, destination, first)));
+                if (opposite.stream().anyMatch(other -> covers(other, destination))) {
+                    PermissionScope scope = new PermissionScope(
+                            destination.kind(), destination.pattern().text());
+                    hidingRule(rule, destination, rules.subList(0, i), rules.subList(i + 1, rules.size()))
+                            .ifPresent(first -> found.add(new Hidden(rule.line(), scope, first.line())));
                 }
             }
-            (rule.isAllowing() ? allowing : denying).add(rule);
         }
-        return warnings;
+        return found;
     }
 
     private static Optional<PermissionRule> hidingRule(
-            PermissionRule rule, DestinationPattern destination, List<PermissionRule> earlier) {
+            PermissionRule rule,
+            DestinationPattern destination,
+            List<PermissionRule> earlier,
+            List<PermissionRule> later) {
         List<PermissionRule> deciding = new ArrayList<>();
+        boolean hasRest = false;
         for (String role : rule.roles()) {
             Set<String> roles = Set.of(role);
             for (Permission permission : rule.rights()) {
@@ -46,22 +61,31 @@ final class HiddenPermissionRules {
                 first.ifPresent(deciding::add);
                 // "allow all" hides "deny all", although it leaves out this permission.
                 if (first.isEmpty() && (permission != Permission.IMPERSONATE || rule.isAllowing())) {
-                    return Optional.empty();
+                    if (rule.isAllowing() || allows(later, permission, destination)) {
+                        return Optional.empty();
+                    }
+                    hasRest = true;
                 }
             }
         }
-        return deciding.stream()
-                .filter(other -> other.isAllowing() != rule.isAllowing())
-                .findFirst();
+        deciding.removeIf(other -> other.isAllowing() == rule.isAllowing());
+        if (hasRest) {
+            // After an allow rule for the same destinations, "deny all" merely says that the rest is denied.
+            deciding.removeIf(other -> other.destinations().stream()
+                    .noneMatch(each -> each.covers(destination) && !destination.covers(each)));
+        }
+        return deciding.stream().findFirst();
+    }
+
+    /** The roles do not matter, because a user can have several. */
+    private static boolean allows(List<PermissionRule> rules, Permission permission, DestinationPattern destination) {
+        return rules.stream()
+                .anyMatch(rule -> rule.isAllowing()
+                        && rule.rights().contains(permission)
+                        && rule.destinations().stream().anyMatch(destination::overlaps));
     }
 
     private static boolean covers(PermissionRule rule, DestinationPattern destination) {
         return rule.destinations().stream().anyMatch(other -> other.covers(destination));
-    }
-
-    private static String warning(PermissionRule rule, DestinationPattern destination, PermissionRule first) {
-        return "rule is hidden by an earlier one, because the first match wins: destination="
-                + new PermissionScope(destination.kind(), destination.pattern().text()) + " line=" + rule.line()
-                + " hiddenByLine=" + first.line();
     }
 }

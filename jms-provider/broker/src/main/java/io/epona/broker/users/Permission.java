@@ -16,12 +16,17 @@ public enum Permission {
     CREATE,
     /** View statistics, set properties, purge, move and delete. */
     ADMINISTER,
-    /** Send messages whose {@code JMSXUserID} is another user, if the broker verifies senders. */
+    /** Send messages whose {@code JMSXUserID} is another user. */
     IMPERSONATE;
 
     /** Returns the name used in the permissions file. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Whether it shows a queue's messages. An administrator can search them, and move them elsewhere. */
+    boolean revealsMessages() {
+        return this == RECEIVE || this == BROWSE || this == ADMINISTER;
     }
 
     /** @throws IllegalArgumentException if there is no permission of this name */

@@ -26,6 +26,10 @@ record PermissionRule(
             return kind == other.kind && pattern.covers(other.pattern.text());
         }
 
+        boolean overlaps(DestinationPattern other) {
+            return kind == other.kind && pattern.overlaps(other.pattern.text());
+        }
+
         private boolean holdsAll(PermissionScope scope, boolean isPattern) {
             return kind == scope.kind() && (isPattern ? pattern.covers(scope.name()) : pattern.matches(scope.name()));
         }
@@ -40,7 +44,11 @@ record PermissionRule(
      * wildcard can match, while a deny rule need match only one.
      */
     boolean decides(PermissionScope scope) {
-        boolean isPattern = scope.kind() == PermissionScope.Kind.TOPIC && NamePattern.isPattern(scope.name());
+        return decides(scope, scope.kind() == PermissionScope.Kind.TOPIC && NamePattern.isPattern(scope.name()));
+    }
+
+    /** @param isPattern whether the scope's name stands for all names that match it */
+    boolean decides(PermissionScope scope, boolean isPattern) {
         for (DestinationPattern destinationPattern : destinations) {
             boolean touches = isPattern
                     && !isAllowing

@@ -27,7 +27,7 @@ import java.util.TreeSet;
  * </pre>
  */
 public final class PermissionRules {
-    private static final AuthorizationDecision NO_RULE = new AuthorizationDecision(false, 0, "rule=none");
+    static final AuthorizationDecision NO_RULE = new AuthorizationDecision(false, 0, "rule=none");
     private static final String ALL = "all";
     private static final int MIN_WORDS = 4;
     /** Matches a comma that separates destinations, as opposed to one inside a name. */
@@ -45,7 +45,7 @@ public final class PermissionRules {
         }
         rules.forEach(rule -> rule.destinations()
                 .forEach(each -> byPattern.get(each.kind()).add(each.pattern().text(), rule)));
-        suspectDenial = suspectPatterns(
+        suspectDenial = invisibleEnds(
                         rules.stream().filter(rule -> !rule.isAllowing()).toList())
                 .stream()
                 .findFirst()
@@ -55,11 +55,22 @@ public final class PermissionRules {
     /**
      * Reads a permissions file.
      *
-     * @throws IllegalArgumentException if a line is invalid; the message names the file and line
+     * @throws IllegalArgumentException if a line is invalid, or a deny rule would not protect what it names; the
+     *     message names the file and line
      */
     public static PermissionRules read(Path file) throws IOException {
-        return new PermissionRules(
-                EntryLine.parseAll(TextLineReader.all(file), "permissions", file.toString(), PermissionRules::parse));
+        PermissionRules read = parse(TextLineReader.all(file), file.toString());
+        HiddenPermissionRules.find(read.rules, false).stream().findFirst().ifPresent(hidden -> {
+            throw new IllegalArgumentException("invalid permissions file: file=" + file + " line=" + hidden.line()
+                    + " reason=deny rule is hidden by an earlier rule, move it above that one: destination="
+                    + hidden.destination() + " hiddenByLine=" + hidden.byLine());
+        });
+        return read;
+    }
+
+    /** Parses each line on its own. */
+    static PermissionRules parse(List<String> lines, String file) {
+        return new PermissionRules(EntryLine.parseAll(lines, "permissions", file, PermissionRules::parse));
     }
 
     private static PermissionRule parse(EntryLine line) {
@@ -84,6 +95,12 @@ public final class PermissionRules {
             for (String destination : word.split(NEXT_DESTINATION)) {
                 patterns.add(destinationPattern(PermissionScope.parse(destination), rights));
             }
+        }
+        if (!isAllowing) {
+            patterns.forEach(
+                    each -> Wildcards.findMistake(each.pattern().text()).ifPresent(mistake -> {
+                        throw new IllegalArgumentException(mistake);
+                    }));
         }
         return new PermissionRule(
                 line.number(), String.join(" ", line.text().split("\\s+")), isAllowing, roles, rights, patterns);
@@ -160,23 +177,33 @@ public final class PermissionRules {
     }
 
     /** The rules that may decide about a scope, in the order of the file. A rule may follow itself. */
-    private List<PermissionRule> candidatesFor(PermissionScope scope) {
+    List<PermissionRule> candidatesFor(PermissionScope scope) {
         return NamePattern.isPattern(scope.name())
                 ? rules
                 : byPattern.get(scope.kind()).matching(scope.name());
     }
 
-    /** Describes the patterns that are probably in another product's syntax. A deny rule with one protects nothing. */
+    /** Describes the patterns that are probably in another product's syntax. Only allow rules can have them. */
     public List<String> suspectPatterns() {
         return suspectPatterns(rules);
     }
 
     /**
-     * Describes the patterns that are probably mistyped or in another product's syntax, and the rules that earlier ones
-     * hide. Such a deny rule protects nothing.
+     * Describes the patterns that are probably mistyped or in another product's syntax, and the allow rules that
+     * earlier ones hide.
      */
     public List<String> warnings() {
         List<String> warnings = suspectPatterns(rules);
+        warnings.addAll(invisibleEnds(rules));
+        HiddenPermissionRules.find(rules, true)
+                .forEach(hidden -> warnings.add("rule is hidden by an earlier one, because the first match wins:"
+                        + " destination=" + hidden.destination() + " line=" + hidden.line() + " hiddenByLine="
+                        + hidden.byLine()));
+        return warnings;
+    }
+
+    private static List<String> invisibleEnds(List<PermissionRule> rules) {
+        List<String> warnings = new ArrayList<>();
         for (PermissionRule rule : rules) {
             rule.destinations().stream()
                     .map(destination -> destination.pattern().text())
@@ -184,11 +211,10 @@ public final class PermissionRules {
                     .forEach(name -> warnings.add("name begins or ends with an invisible character: pattern=" + name
                             + " line=" + rule.line()));
         }
-        warnings.addAll(HiddenPermissionRules.describe(rules));
         return warnings;
     }
 
-    /** Describes the first suspect pattern of a deny rule; empty if there is none. */
+    /** Describes the first name in a deny rule that is probably mistyped; empty if there is none. */
     String suspectDenial() {
         return suspectDenial;
     }
@@ -273,6 +299,18 @@ public final class PermissionRules {
             }
         }
         return covers(creators, users);
+    }
+
+    /** Whether a rule lets somebody use a topic that has this name or matches it, other than for a backup. */
+    boolean hasUsers(PermissionScope topic) {
+        PermissionRule.DestinationPattern wanted =
+                new PermissionRule.DestinationPattern(topic.kind(), NamePattern.of(topic.name()));
+        return candidatesFor(topic).stream()
+                .filter(rule ->
+                        rule.isAllowing() && rule.destinations().stream().anyMatch(wanted::overlaps))
+                .anyMatch(rule -> rule.rights().contains(Permission.SEND)
+                        || rule.rights().contains(Permission.RECEIVE)
+                                && !rule.roles().stream().allMatch(this::administersBroker));
     }
 
     private boolean administersBroker(String role) {

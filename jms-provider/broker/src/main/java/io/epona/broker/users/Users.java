@@ -75,8 +75,8 @@ public final class Users {
     /**
      * Returns a configuration with these users.
      *
-     * @param permissionRules null for no rules: then every client may use every destination, and the role
-     *     {@link User#ADMIN} administers
+     * @param permissionRules null for no rules: then every client but a mere monitor may use every destination, and
+     *     the role {@link User#ADMIN} administers
      */
     public static Users of(Collection<User> users, boolean isAnonymousAllowed, PermissionRules permissionRules) {
         return new Users(
@@ -108,7 +108,7 @@ public final class Users {
     /** The permissions on destinations that have an effect on this broker. */
     public List<Permission> permissions() {
         return Stream.of(Permission.values())
-                .filter(permission -> verifiesSenders || permission != Permission.IMPERSONATE)
+                .filter(permission -> isConfigured || permission != Permission.IMPERSONATE)
                 .toList();
     }
 
@@ -227,6 +227,19 @@ public final class Users {
     }
 
     /**
+     * Whether the user's sends and first uses of destinations need a permission check.
+     *
+     * @param user null for an anonymous client
+     */
+    public boolean restricts(User user) {
+        return permissionRules != null || isConfigured && isOnlyMonitor(user);
+    }
+
+    private static boolean isOnlyMonitor(User user) {
+        return user != null && user.roles().size() == 1 && user.has(User.MONITOR);
+    }
+
+    /**
      * Whether the user may read all reports and metrics.
      *
      * @param user null for an anonymous client
@@ -242,9 +255,10 @@ public final class Users {
      */
     public boolean mayReadAllMessages(User user) {
         Set<String> roles = user == null ? Set.of() : user.roles();
-        return permissionRules == null
+        return !restricts(user)
                 || roles.contains(User.ADMIN)
-                || permissionRules.allowsAll(roles, Permission.BROWSE, PermissionScope.Kind.QUEUE)
+                || permissionRules != null
+                        && permissionRules.allowsAll(roles, Permission.BROWSE, PermissionScope.Kind.QUEUE)
                         && permissionRules.allowsAll(roles, Permission.RECEIVE, PermissionScope.Kind.TOPIC);
     }
 
@@ -295,12 +309,33 @@ public final class Users {
      * @param user null for an anonymous client
      */
     public boolean mayReadMessages(User user, PermissionScope destination) {
+        return mayReadMessages(user, destination, DeadLetterSources.DEFAULT);
+    }
+
+    /** Like {@link #mayReadMessages(User, PermissionScope)}, for a broker with these dead-letter queues. */
+    public boolean mayReadMessages(User user, PermissionScope destination, DeadLetterSources sources) {
         // Every user has permissions on a temporary destination, but only its owner may read from it.
-        return decide(user, Permission.ADMINISTER, destination).isAllowed()
+        return decide(user, Permission.ADMINISTER, destination, sources).isAllowed()
                 || isMonitor(user)
                         && !destination.isTemporary()
-                        && decide(user, destination.readPermission(), destination)
+                        && decide(user, destination.readPermission(), destination, sources)
                                 .isAllowed();
+    }
+
+    /**
+     * Whether a rule keeps the user from reading a destination, or a source of its dead letters. The mere lack of a
+     * rule does not count.
+     *
+     * @param user null for an anonymous client
+     */
+    public boolean isDeniedReading(User user, PermissionScope destination, DeadLetterSources sources) {
+        AuthorizationDecision decision = decide(user, destination.readPermission(), destination, sources);
+        return decision.isDeniedByRule()
+                || !decision.isAllowed()
+                        && destination.kind() == PermissionScope.Kind.QUEUE
+                        && sources.of(destination.name()).stream()
+                                .anyMatch(source -> decide(user, source.readPermission(), source, sources)
+                                        .isDeniedByRule());
     }
 
     /**
@@ -317,11 +352,22 @@ public final class Users {
     }
 
     /**
-     * Decides whether the user has a permission.
+     * Decides whether the user has a permission, on a broker with the default dead-letter queues.
      *
      * @param user null for an anonymous client
      */
     public AuthorizationDecision decide(User user, Permission permission, PermissionScope scope) {
+        return decide(user, permission, scope, DeadLetterSources.DEFAULT);
+    }
+
+    /**
+     * Decides whether the user has a permission. Reading a dead-letter queue may depend on its sources.
+     *
+     * @param user null for an anonymous client
+     */
+    public AuthorizationDecision decide(
+            User user, Permission permission, PermissionScope scope, DeadLetterSources sources) {
+        boolean readsQueue = scope.kind() == PermissionScope.Kind.QUEUE && permission.revealsMessages();
         if (!isConfigured) {
             return new AuthorizationDecision(true, 0, "users=none");
         } else if (user != null && user.has(User.ADMIN)) {
@@ -329,11 +375,18 @@ public final class Users {
         } else if (scope.isTemporary() && permission != Permission.ADMINISTER && permission != Permission.IMPERSONATE) {
             return new AuthorizationDecision(true, 0, "destination is temporary");
         } else if (permissionRules != null) {
-            return permissionRules.decide(user == null ? Set.of() : user.roles(), permission, scope);
+            Set<String> roles = user == null ? Set.of() : user.roles();
+            return readsQueue
+                    ? new DeadLetterPermissionCheck(permissionRules, sources, roles, permission).decide(scope)
+                    : permissionRules.decide(roles, permission, scope);
         }
         boolean needsRole = permission == Permission.CREATE
                 || permission == Permission.ADMINISTER
-                || permission == Permission.IMPERSONATE;
+                || permission == Permission.IMPERSONATE
+                || readsQueue && sources.isOnlyForTemporaries(scope.name());
+        if (!needsRole && isOnlyMonitor(user)) {
+            return new AuthorizationDecision(false, 0, "role=" + User.MONITOR + " may not use destinations");
+        }
         return new AuthorizationDecision(!needsRole, 0, needsRole ? "role=" + User.ADMIN + " is needed" : "rules=none");
     }
 
@@ -350,7 +403,7 @@ public final class Users {
     }
 
     /**
-     * Describes the first deny rule whose pattern is probably mistaken, and so protects nothing; empty if there is
+     * Describes the first deny rule whose name begins or ends with an invisible character; empty if there is
      * none.
      */
     public String suspectDenial() {

@@ -2,6 +2,7 @@ package io.epona.broker.users;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.protocol.scram.ScramVerifier;
 import java.io.IOException;
@@ -55,9 +56,9 @@ class FileSyntaxTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "allow * all queue://#; deny guest all queue://pay.# topic://a|queue://pay.# line=2 hiddenByLine=1",
                 "deny a all topic://#; deny b all topic://*; allow a,b send topic://t|topic://t line=3 hiddenByLine=1",
-                "allow * administer broker; deny guest all broker|broker line=2 hiddenByLine=1",
+                "allow * browse queue://#; deny * all queue://pay; allow * all queue://#|",
+                "allow hr all queue://#; deny * all queue://pay|",
                 "deny guest all queue://pay; allow * all queue://#|",
                 "allow shop all queue://#; deny * all queue://#|",
                 "allow * send queue://#; deny * all queue://#|",
@@ -73,6 +74,26 @@ class FileSyntaxTest {
                 warnings.stream()
                         .map(warning -> warning.split("destination=")[1])
                         .toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "allow * all queue://#; deny guest all queue://pay.# topic://a|queue://pay.# hiddenByLine=1",
+                "allow * administer broker; deny guest all broker|broker hiddenByLine=1",
+                "allow app send,receive queue://app.#; deny app all queue://app.pay|queue://app.pay hiddenByLine=1",
+                "allow * send queue://a; deny * all queue://pay.>|use #: pattern=pay.>",
+                "allow * send queue://a; deny * all topic://pay>|pattern=pay>"
+            })
+    void shouldRejectADenyRuleThatProtectsNothing(String lines, String end) throws IOException {
+        Path file = file(lines.replace(';', '\n'));
+
+        String error = assertThrows(IllegalArgumentException.class, () -> PermissionRules.read(file))
+                .getMessage();
+
+        assertTrue(error.startsWith("invalid permissions file: file=" + file + " line=2 "), error);
+        assertTrue(error.endsWith(end), error);
     }
 
     @ParameterizedTest

@@ -3,15 +3,11 @@ package io.epona.broker.users;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.epona.testing.Seeds;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The rule that the tree of patterns finds, against trying each rule in turn. */
 class PermissionLookupTest {
@@ -40,10 +36,10 @@ class PermissionLookupTest {
     }
 
     @Test
-    void shouldFindTheFirstRuleThatDecides(@TempDir Path directory) throws IOException {
+    void shouldFindTheFirstRuleThatDecides() {
         for (int trial = 0; trial < 100; trial++) {
             List<String> lines = Stream.generate(this::rule).limit(6).toList();
-            PermissionRules rules = PermissionRules.read(Files.write(directory.resolve("rights"), lines));
+            PermissionRules rules = PermissionRules.parse(lines, "rights");
             for (int i = 0; i < 20; i++) {
                 PermissionScope scope = i == 0 ? PermissionScope.BROKER : PermissionScope.parse(scope());
                 Set<String> roles = Set.of(pick(List.of("x", "y")));

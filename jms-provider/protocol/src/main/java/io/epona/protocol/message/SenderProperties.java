@@ -1,6 +1,6 @@
 package io.epona.protocol.message;
 
-/** The two properties with which a broker that verifies senders stamps a message. */
+/** The two properties with which a broker names the sender of a message. */
 public final class SenderProperties {
     /** The name of the user who sent the message. */
     public static final String USER_ID = "JMSXUserID";

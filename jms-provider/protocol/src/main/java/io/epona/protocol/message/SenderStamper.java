@@ -97,7 +97,7 @@ public final class SenderStamper {
         return isUserId(buffer, 0, buffer.capacity());
     }
 
-    private static boolean isUserId(ValueReader property) {
+    static boolean isUserId(ValueReader property) {
         return isUserId(property.buffer(), property.nameOffset(), property.nameLength());
     }
 

@@ -138,7 +138,7 @@ public enum ConfigKey {
             "verifySender",
             "false",
             ConfigValueRule.flag(),
-            "set `JMSXUserID` to the [authenticated user](../operations/verified-sender.md), and reject a forged one; requires `users`"),
+            "set the `JMSXUserID` of every message to the [authenticated user](../operations/verified-sender.md), and reject a forged one; requires `users`"),
     /** Audit log. */
     AUDIT(
             "audit",

@@ -3,6 +3,7 @@ package io.epona.server.user;
 import static io.epona.protocol.row.Column.Omit.IF_NULL;
 
 import io.epona.broker.users.AuthorizationDecision;
+import io.epona.broker.users.DeadLetterSources;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionRules;
 import io.epona.broker.users.PermissionScope;
@@ -86,12 +87,13 @@ final class UsersCheckCommand implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw new CommandFailedException(CliExitCode.USAGE, e.getMessage(), e);
         }
-        applyDefaults(UsersFileOption.configuration(configFile));
+        ServerConfiguration configuration = UsersFileOption.configuration(configFile);
+        applyDefaults(configuration);
         Users users = users(usersFile);
         if (users.user(name) == null) {
             throw new CommandFailedException(CliExitCode.FAILED, "no such user: user=" + name, null);
         }
-        AuthorizationDecision decision = users.decide(users.user(name), wanted, scope);
+        AuthorizationDecision decision = users.decide(users.user(name), wanted, scope, DeadLetterSources.of(configuration.destinations()));
         print(decision);
         return decision.isAllowed() ? CliExitCode.OK : CliExitCode.FAILED;
     }

@@ -5,7 +5,8 @@ const PAGE = 20;
 const PERMISSIONS = ["send", "receive", "browse", "create", "administer"];
 /** Explains the decisions that no line of the permissions file makes. */
 const REASONS = { "rule=none": "no rule", "rules=none": "no permissions file", "users=none": "no authentication",
-    "role=admin": "role admin", "role=admin is needed": "needs the role admin" };
+    "role=admin": "role admin", "role=admin is needed": "needs the role admin",
+    "role=monitor may not use destinations": "only a monitor" };
 
 export function users() {
     const root = h("div");

@@ -13,6 +13,7 @@ import java.util.Set;
 /** Remembers who has sent each message, and checks the {@code JMSXUserID} of every delivery. */
 final class SenderLedger {
     private static final String OTHER_USER = "root";
+    private static final int CLAIM_INTERVAL = 13;
 
     private final Workload workload;
     private final Map<Integer, String> senders = new HashMap<>();
@@ -36,6 +37,9 @@ final class SenderLedger {
         if (isForged) {
             forged.add(id);
             return Map.of(SenderProperties.USER_ID, OTHER_USER);
+        } else if (id % CLAIM_INTERVAL == 0 && onlyCorrectsClaims()) {
+            senders.put(id, workload.scenario.accounts().user(login));
+            return Map.of(SenderProperties.USER_ID, OTHER_USER);
         } else if (workload.uses(Feature.VERIFIED_SENDER, 8)) {
             Map<String, Object> inherited = new HashMap<>();
             inherited.put(SenderProperties.USER_ID, OTHER_USER);
@@ -45,6 +49,11 @@ final class SenderLedger {
         return user != null && workload.uses(Feature.VERIFIED_SENDER, 8)
                 ? Map.of(SenderProperties.USER_ID, user)
                 : Map.of();
+    }
+
+    /** Whether the brokers have logins and the default setting, with which they replace a false name. */
+    private boolean onlyCorrectsClaims() {
+        return workload.scenario.accounts() != Accounts.NONE && !workload.scenario.has(Feature.VERIFIED_SENDER);
     }
 
     /** Returns the expected sender; null for none. */

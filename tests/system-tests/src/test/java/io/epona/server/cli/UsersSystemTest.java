@@ -111,7 +111,7 @@ class UsersSystemTest {
     @Test
     void shouldWarnAboutAPatternInActiveMqSyntax() throws Exception {
         users("add", "alice", "--password-file", right);
-        Path rights = Files.writeString(directory.resolve("rights.txt"), "deny * all queue://payroll.>\n");
+        Path rights = Files.writeString(directory.resolve("rights.txt"), "allow * all queue://payroll.>\n");
 
         CliResult check = CliResult.run(
                 "", "users", "check", "alice", "send", "queue://a", "--file", file, "--rights", rights.toString());
@@ -224,7 +224,7 @@ class UsersSystemTest {
         users("add", "ops", "--roles", "admin", "--password-file", right);
         users("add", "alice", "--password-file", right);
         Path rights =
-                Files.writeString(directory.resolve("rights.txt"), "allow * all queue://#\ndeny shpo all queue://#\n");
+                Files.writeString(directory.resolve("rights.txt"), "allow * all queue://#\ndeny shpo all topic://#\n");
         try (CliProcess broker =
                 CliProcess.start("run", "--memory", "--port", "0", "--users", file, "--rights", rights.toString())) {
             String url = broker.awaitReady();

@@ -131,7 +131,8 @@ class HttpConfigurationApiTest {
                             "receive false 1",
                             "browse false 0",
                             "create false 0",
-                            "administer false 0"),
+                            "administer false 0",
+                            "impersonate false 0"),
                     lines(rig.ask("GET", alice, "ops"), "permission", "allowed", "line"));
             assertEquals(
                     404,

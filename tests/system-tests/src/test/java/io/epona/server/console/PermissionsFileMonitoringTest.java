@@ -37,14 +37,25 @@ class PermissionsFileMonitoringTest {
 
     @Test
     void shouldReportADenyRuleThatProtectsNothingWhileItIsLoaded() throws Exception {
-        try (HttpBrokerFixture rig = start("allow * send queue://a.>\ndeny * all queue://payroll.>\n")) {
+        try (HttpBrokerFixture rig = start("allow * send queue://a.>\ndeny * all queue://payroll\u00A0\n")) {
             String found = findings(rig);
-            assertTrue(found.contains("use #: pattern=payroll.> line=2"), found);
+            assertTrue(found.contains("invisible character: pattern=payroll"), found);
 
             write("allow * send queue://a.>\ndeny * all queue://payroll.#\n");
             rig.broker().reload();
 
             assertEquals("[]", findings(rig));
+        }
+    }
+
+    @Test
+    void shouldKeepTheRulesInForceIfAReloadFindsAHiddenDenyRule() throws Exception {
+        try (HttpBrokerFixture rig = start("allow * send queue://a\n")) {
+            write("allow * all queue://#\ndeny * all queue://payroll\n");
+            rig.ask("POST", "/api/reload", "ops");
+
+            String found = findings(rig);
+            assertTrue(found.matches(".*previous files stay in force.* line=2 .* hiddenByLine=1.*"), found);
         }
     }
 

@@ -236,7 +236,7 @@ class SenderSurvivalTest extends VerifyingBrokerTest {
     @Test
     void shouldFindAndForwardAClaimThatWasStoredBeforeTheSettingWasOn() throws Exception {
         restart(builder("data").verifySender(false));
-        connect("alice")
+        connect("relay")
                 .createProducer()
                 .send(BILLS, "text")
                 .setProperty(USER_ID, "root")

@@ -62,7 +62,7 @@ class VerifiedSenderTest extends VerifyingBrokerTest {
     /** The oldest client cannot set the property, but it forwards one that has no stamp. */
     private void storeClaimOfRoot() throws Exception {
         restart(builder("data").verifySender(false));
-        connect("alice").createProducer().setProperty(USER_ID, "root").send(BILLS, "text");
+        connect("root").createProducer().setProperty(USER_ID, "root").send(BILLS, "text");
         restart(builder("data"));
     }
 
@@ -309,21 +309,6 @@ class VerifiedSenderTest extends VerifyingBrokerTest {
         assertEquals(
                 isVerified,
                 names(connection.getMetaData().getJMSXPropertyNames()).contains(USER_ID));
-    }
-
-    @Test
-    void shouldPassClaimsThroughAndStampNothingByDefault() throws Exception {
-        restart(builder("data").verifySender(false));
-        connect("alice")
-                .createProducer()
-                .send(ORDERS, "text")
-                .setProperty(USER_ID, "root")
-                .send(BILLS, "text");
-
-        connect("bob").createProducer().send(ORDERS, receive("bills"));
-
-        assertFalse(receive("orders").propertyExists(USER_ID));
-        assertEquals("root", receiveSender("orders"));
     }
 
     @Test

@@ -31,6 +31,7 @@ public final class ProductionConditions {
             allow  producer           send,create             queue://# topic://#
             allow  consumer           receive,create          queue://# topic://#
             allow  consumer           browse                  queue://#
+            allow  consumer           receive,browse          queue://DLQ.temporary queue://EXPIRED.temporary
 
             allow  operator,backup    administer              broker
             allow  operator           administer,create       queue://# topic://#

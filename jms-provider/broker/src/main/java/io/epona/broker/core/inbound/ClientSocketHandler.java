@@ -338,7 +338,7 @@ public final class ClientSocketHandler {
     private void welcome(int version, boolean isResumed, boolean isRouting) {
         ShardMembership shards = sendDestinations.shards();
         boolean hasMap = isRouting && shards.durableMap() != null;
-        boolean checksSends = access.hasPermissionRules()
+        boolean checksSends = connection.authorizer().isRestricted()
                 || access.users().verifiesSenders()
                 || access.users().hasQuotas()
                 || sendDestinations.mayReject()

@@ -11,9 +11,11 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.message.ClaimedProperties;
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.message.EncodedMessage.MessagePart;
 import io.epona.protocol.message.ForeignPropertySyntax;
+import io.epona.protocol.message.MalformedMessageException;
 import io.epona.protocol.message.ValueReader;
 import io.epona.protocol.wire.DestinationKind;
 import java.nio.charset.StandardCharsets;
@@ -206,6 +208,18 @@ public final class SentMessage {
         } catch (IndexOutOfBoundsException e) {
             // The properties are malformed, so no more can be read.
             return found;
+        }
+    }
+
+    /** The flags of its {@link ClaimedProperties}; 0 if it is malformed. */
+    public int claims() {
+        if (defect != null || propertiesLength == 0) {
+            return 0;
+        }
+        try {
+            return ClaimedProperties.find(new ValueReader().wrap(stored.buffer(), propertiesOffset, propertiesLength));
+        } catch (MalformedMessageException e) {
+            return 0;
         }
     }
 

@@ -5,6 +5,7 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationLimits.AtLimit;
 import io.epona.broker.settings.DestinationSettings;
+import io.epona.broker.settings.pattern.QueueTemplates;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import java.util.ArrayList;
@@ -15,9 +16,6 @@ import java.util.List;
  * manual.
  */
 public final class DeadLetterRoutes {
-    /** Replaces the names of temporary destinations, which are never reused. */
-    private static final String TEMPORARY = "temporary";
-
     /** A longer chain of limits counts as a cycle: patterns can generate new names without end. */
     private static final int MAX_CHAIN = 16;
 
@@ -109,6 +107,8 @@ public final class DeadLetterRoutes {
     }
 
     private static String placeholder(QueueName source) {
-        return source.destination().startsWith(Protocol.TEMPORARY_PREFIX) ? TEMPORARY : source.destination();
+        return source.destination().startsWith(Protocol.TEMPORARY_PREFIX)
+                ? QueueTemplates.TEMPORARY
+                : source.destination();
     }
 }

@@ -15,11 +15,11 @@ import io.epona.broker.settings.Retention;
 import io.epona.broker.settings.Tracking;
 import io.epona.broker.settings.key.DestinationKey;
 import io.epona.broker.settings.pattern.NameTable;
+import io.epona.broker.users.PermissionScope;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -44,8 +44,8 @@ public final class DestinationPolicyResolver {
     private final ShardMembership shards = new ShardMembership();
     private final RouteTable routes = new RouteTable();
     private final Map<QueueName, PolicyOverride> overrides = new HashMap<>();
-    /** Dead-letter and expiry queues of the destinations that have properties; null if it must be recomputed. */
-    private Set<String> deadLetterQueues;
+    /** Dead-letter and expiry queues of the destinations that have properties, with those; null if outdated. */
+    private Map<String, List<PermissionScope>> deadLetterQueues;
     /** Whether one of those is an expiry queue; computed with them. */
     private boolean hasOwnExpiryQueues;
 
@@ -378,7 +378,13 @@ public final class DestinationPolicyResolver {
     /** Whether this is a dead-letter or expiry queue of any destination. */
     public boolean isForDeadLetters(String queue) {
         findDeadLetterQueues();
-        return deadLetterQueues.contains(queue) || rules.isForDeadLetters(queue);
+        return deadLetterQueues.containsKey(queue) || rules.isForDeadLetters(queue);
+    }
+
+    /** The destinations with properties of their own whose dead letters or expired messages go to this queue. */
+    public List<PermissionScope> sourcesByProperties(String queue) {
+        findDeadLetterQueues();
+        return deadLetterQueues.getOrDefault(queue, List.of());
     }
 
     /** Whether any destination may have an expiry queue. */
@@ -387,13 +393,22 @@ public final class DestinationPolicyResolver {
         return hasOwnExpiryQueues || rules.hasExpiryQueues();
     }
 
+    private void addSource(String queue, QueueName source) {
+        String name = source.destination();
+        if (!queue.isEmpty()) {
+            deadLetterQueues
+                    .computeIfAbsent(queue, key -> new ArrayList<>(1))
+                    .add(source.isTopic() ? PermissionScope.topic(name) : PermissionScope.queue(name));
+        }
+    }
+
     private void findDeadLetterQueues() {
         if (deadLetterQueues == null) {
-            deadLetterQueues = new HashSet<>();
+            deadLetterQueues = new HashMap<>();
             hasOwnExpiryQueues = false;
             overrides.forEach((name, own) -> {
-                deadLetterQueues.add(own.policy().deadLetterQueueOf(name.destination()));
-                deadLetterQueues.add(own.policy().expiryQueueOf(name.destination()));
+                addSource(own.policy().deadLetterQueueOf(name.destination()), name);
+                addSource(own.policy().expiryQueueOf(name.destination()), name);
                 hasOwnExpiryQueues |= !own.policy().expiryQueue().isEmpty();
             });
         }

@@ -1,7 +1,12 @@
 package io.epona.broker.security.access;
 
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.users.AuthorizationDecision;
+import io.epona.broker.users.DeadLetterSources;
+import io.epona.broker.users.Permission;
+import io.epona.broker.users.PermissionScope;
 import io.epona.broker.users.ReloadOrigin;
+import io.epona.broker.users.User;
 import io.epona.broker.users.Users;
 import io.epona.protocol.ErrorCode;
 import java.util.function.BiConsumer;
@@ -11,13 +16,15 @@ import java.util.function.Supplier;
 /** Holds the current users and permissions, and the backoff for failed logins. Event loop only. */
 public final class AccessControl {
     private final LoginFailureBackoff loginBackoff;
+    private final DeadLetterSources deadLetterSources;
     private Users users;
     /** Null if the broker has no users file. */
     private BiConsumer<ReloadOrigin, Consumer<String>> reloader;
 
     private Supplier<String> reloadErrors = () -> "";
 
-    public AccessControl(Users users, LoginFailureBackoff loginBackoff) {
+    public AccessControl(Users users, LoginFailureBackoff loginBackoff, DeadLetterSources deadLetterSources) {
+        this.deadLetterSources = deadLetterSources;
         this.users = users;
         this.loginBackoff = loginBackoff;
     }
@@ -29,6 +36,15 @@ public final class AccessControl {
 
     public Users users() {
         return users;
+    }
+
+    /** @param user null for an anonymous client */
+    public AuthorizationDecision decide(User user, Permission permission, PermissionScope scope) {
+        return users.decide(user, permission, scope, deadLetterSources);
+    }
+
+    public DeadLetterSources deadLetterSources() {
+        return deadLetterSources;
     }
 
     public LoginFailureBackoff loginBackoff() {

@@ -51,7 +51,7 @@ public final class EffectivePermissionReport implements Report<PermissionRow> {
                 return;
             }
             Permission permission = rights.get((int) row);
-            AuthorizationDecision decision = users.decide(user, permission, scope);
+            AuthorizationDecision decision = access.decide(user, permission, scope);
             page.add(new PermissionRow(permission.label(), decision.isAllowed(), decision.line(), decision.reason()));
         }
     }

@@ -40,8 +40,8 @@ public enum DestinationKey {
             Scope.CONFIGURABLE,
             "DLQ.*",
             AllowedValues.text(),
-            "queue for messages that reach `maxDeliveries`; `*` expands to the destination's name; empty: drop"
-                    + " them"),
+            "queue for messages that reach `maxDeliveries`, as `name` or `queue://name`; `*` expands to the"
+                    + " destination's name; empty: drop them"),
     EXPIRY_QUEUE(
             "expiryQueue",
             Scope.CONFIGURABLE,

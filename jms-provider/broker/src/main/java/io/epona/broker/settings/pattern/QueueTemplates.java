@@ -5,7 +5,21 @@ public final class QueueTemplates {
     /** Stands for the name of the destination that a message comes from. */
     public static final char PLACEHOLDER = '*';
 
+    /** Replaces the names of temporary destinations, which are never reused. */
+    public static final String TEMPORARY = "temporary";
+
+    private static final String SCHEME = "queue://";
+
     private QueueTemplates() {}
+
+    /** Returns a name or template without {@code queue://}. That prefix alone stays, since an empty name discards. */
+    public static String withoutScheme(String template) {
+        String name = template;
+        while (name.startsWith(SCHEME) && name.length() > SCHEME.length()) {
+            name = name.substring(SCHEME.length());
+        }
+        return name;
+    }
 
     /** The destination for which a template names this queue; an empty string for any destination, null for none. */
     public static String sourceOf(String template, String queue) {

@@ -38,6 +38,9 @@ public final class EncodedMessageCopier {
     private MessageWriter writer = new MessageWriter();
     private NioBuffer copy = NioBuffer.growable(INITIAL_LENGTH);
 
+    /** The properties that the copy in progress has no room for. */
+    private List<TypedValue> notAdded = List.of();
+
     /**
      * Copies a message with a new destination. The copy is valid until the next call.
      *
@@ -61,7 +64,8 @@ public final class EncodedMessageCopier {
      * Copies a message, adding properties and clearing its expiration.
      *
      * @param properties strings, booleans, longs and ints, each replacing any property of the same name; null only
-     *     removes it. If the message's own properties cannot be decoded, they are kept and none are added
+     *     removes it. If the message's own properties cannot be decoded or are too many, none are added, and those of
+     *     the same names are renamed
      * @return the copy, valid until the next call
      */
     public StoredMessage toQueue(StoredMessage source, String queue, Map<String, Object> properties, long dueMs) {
@@ -98,11 +102,12 @@ public final class EncodedMessageCopier {
 
     /** Copies a message, adding a property as {@link #toQueue} does. This copy has its own buffer, and stays valid. */
     public StoredMessage withProperty(StoredMessage source, String name, String value) {
-        NioBuffer own = NioBuffer.growable(source.length() + PROPERTY_OVERHEAD + name.length() + value.length());
+        NioBuffer own = NioBuffer.growable(
+                source.length() + PROPERTY_OVERHEAD + name.length() + (value == null ? 0 : value.length()));
         message.wrap(source.buffer(), source.offset(), source.length());
         writer.beginCopy(own, message);
         addProperties(List.of(TypedValue.of(name, value)));
-        StoredMessage finished = new StoredMessage(own, 0, writer.finishCopy(message));
+        StoredMessage finished = finishIn(own);
         if (own.capacity() > KEPT_LENGTH) {
             writer = new MessageWriter();
         }
@@ -135,12 +140,37 @@ public final class EncodedMessageCopier {
     }
 
     private StoredMessage finish() {
-        StoredMessage finished = new StoredMessage(copy, 0, writer.finishCopy(message));
+        StoredMessage finished = finishIn(copy);
         if (copy.capacity() > KEPT_LENGTH) {
             copy = NioBuffer.growable(INITIAL_LENGTH);
             writer = new MessageWriter();
         }
         return finished;
+    }
+
+    private StoredMessage finishIn(NioBuffer buffer) {
+        int length = writer.finishCopy(message);
+        if (!notAdded.isEmpty()) {
+            message.wrap(buffer, 0, length);
+            rename(buffer, notAdded);
+            notAdded = List.of();
+        }
+        return new StoredMessage(buffer, 0, length);
+    }
+
+    /** A sender's value must not pass for the broker's. Changing one byte of its name keeps all other data. */
+    private void rename(NioBuffer buffer, List<TypedValue> names) {
+        try {
+            message.properties(reader);
+            while (reader.next()) {
+                if (isReplacedBy(names)) {
+                    buffer.putByte(reader.nameOffset(), (byte) '_');
+                }
+            }
+        } catch (MalformedMessageException e) {
+            // No receiver and no selector can read further.
+            return;
+        }
     }
 
     private static List<TypedValue> encode(Map<String, Object> properties) {
@@ -149,7 +179,7 @@ public final class EncodedMessageCopier {
         return values;
     }
 
-    /** Properties that are malformed, or too many to add to, are passed on unchanged. */
+    /** Properties that are malformed, or too many to add to, are copied as they are. */
     private void addProperties(List<TypedValue> added) {
         int kept = countKept(added);
         int count = kept;
@@ -157,6 +187,7 @@ public final class EncodedMessageCopier {
             count += value.kind() == ValueKind.NOTHING ? 0 : 1;
         }
         if (kept < 0 || count > Protocol.MAX_GROUP_COUNT) {
+            notAdded = added;
             return;
         }
         writer.copyUpTo(message, MessagePart.PROPERTIES).beginValues(MessagePart.PROPERTIES, count);

@@ -21,6 +21,7 @@ import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.storage.reserve.DiskReserve;
+import io.epona.broker.users.DeadLetterSources;
 import io.epona.broker.users.Quota;
 import io.epona.broker.users.QuotaRules;
 import io.epona.broker.users.User;
@@ -63,8 +64,10 @@ class SendRateQuotaTest implements BrokerEventLoop, DurabilityListener {
 
     private final List<Task> tasks = new ArrayList<>();
     private long nowMs;
-    private final AccessControl access =
-            new AccessControl(users(Integer.toString(RATE)), new LoginFailureBackoff(() -> nowMs));
+    private final AccessControl access = new AccessControl(
+            users(Integer.toString(RATE)),
+            new LoginFailureBackoff(() -> nowMs),
+            DeadLetterSources.of(DestinationSettings.DEFAULT));
     private final QuotaAccounts accounts = new QuotaAccounts(access, this, Map.of());
     private final FlowControl flow = new FlowControl(
             this,

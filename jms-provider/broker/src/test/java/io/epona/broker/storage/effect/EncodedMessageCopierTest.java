@@ -50,6 +50,17 @@ class EncodedMessageCopierTest {
     }
 
     @Test
+    void shouldRenameASendersValueThatItCannotReplace() {
+        byte[] forged = TypedValue.encodeAll(List.of(TypedValue.of("origin", "forged"), TypedValue.of("cut", "off")));
+        byte[] renamed = TypedValue.encodeAll(List.of(TypedValue.of("_rigin", "forged"), TypedValue.of("cut", "off")));
+        StoredMessage malformed = message(Arrays.copyOf(forged, forged.length - 1));
+
+        StoredMessage copy = copier.toQueue(malformed, "dead", Map.of("origin", "true"), 0);
+
+        assertProperties(Arrays.copyOf(renamed, renamed.length - 1), copy);
+    }
+
+    @Test
     void shouldAddPropertiesBeforeTheEnvelope() {
         StoredMessage source = message(propertiesWithEnvelope(TypedValue.of("own", 1)));
         byte[] expected = propertiesWithEnvelope(TypedValue.of("own", 1), TypedValue.of("added", "x"));

@@ -1,0 +1,102 @@
+package io.epona.broker.users;
+
+import io.epona.broker.settings.NamePattern;
+import io.epona.broker.users.PermissionRule.DestinationPattern;
+import io.epona.protocol.Wildcards;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides a permission that reveals the messages of a queue, which the broker may have moved there from elsewhere. An
+ * allow rule counts if it names the queue, or if the user has the permission on the {@linkplain DeadLetterSources
+ * sources} too. Otherwise the next rule decides. For one decision.
+ */
+final class DeadLetterPermissionCheck {
+    /** A source can be a dead-letter queue in turn. Only a rule that names the queue opens a longer chain. */
+    private static final int MAX_CHAIN = 16;
+
+    private final PermissionRules rules;
+    private final DeadLetterSources sources;
+    private final Set<String> roles;
+    private final Permission permission;
+
+    /** Whether the user has the permission on a source. One that is being decided counts as open, to end a cycle. */
+    private final Map<PermissionScope, Boolean> isOpen = new HashMap<>();
+
+    DeadLetterPermissionCheck(
+            PermissionRules rules, DeadLetterSources sources, Set<String> roles, Permission permission) {
+        this.rules = rules;
+        this.sources = sources;
+        this.roles = roles;
+        this.permission = permission;
+    }
+
+    AuthorizationDecision decide(PermissionScope queue) {
+        return decide(queue, 0);
+    }
+
+    /** @param depth 0 for the queue that the user asks for, whose name is never a pattern */
+    private AuthorizationDecision decide(PermissionScope queue, int depth) {
+        boolean isPattern = depth > 0 && NamePattern.isPattern(queue.name());
+        List<PermissionScope> candidates = sources.of(queue.name());
+        AuthorizationDecision refusal = PermissionRules.NO_RULE;
+        for (PermissionRule rule : rules.candidatesFor(queue)) {
+            if (!rule.appliesTo(roles, permission) || !rule.decides(queue, isPattern)) {
+                continue;
+            } else if (!rule.isAllowing()) {
+                return rule.decision();
+            }
+            Optional<PermissionScope> closed = candidates.stream()
+                    .filter(source -> !names(rule, queue, source) && !isOpen(source, depth + 1))
+                    .findFirst();
+            if (closed.isEmpty()) {
+                return rule.decision();
+            }
+            refusal = new AuthorizationDecision(
+                    false,
+                    rule.line(),
+                    rule.text() + " # too general, since this queue may have messages of " + closed.get());
+        }
+        return refusal;
+    }
+
+    /** Whether a rule has the queue's name, or a pattern that tells it from its source, as {@code DLQ.#} does. */
+    private static boolean names(PermissionRule rule, PermissionScope queue, PermissionScope source) {
+        return rule.destinations().stream()
+                .filter(destination -> destination.kind() == PermissionScope.Kind.QUEUE)
+                .map(DestinationPattern::pattern)
+                .filter(pattern -> pattern.matches(queue.name()))
+                .anyMatch(pattern -> !NamePattern.isPattern(pattern.text())
+                        || !pattern.covers(source.name())
+                                && !Arrays.stream(Wildcards.words(pattern.text()))
+                                        .allMatch(Wildcards::isPattern));
+    }
+
+    private boolean isOpen(PermissionScope source, int depth) {
+        Boolean known = isOpen.putIfAbsent(source, true);
+        if (known != null) {
+            return known;
+        }
+        boolean isPermitted = depth <= MAX_CHAIN && isPermitted(source, depth);
+        isOpen.put(source, isPermitted);
+        return isPermitted;
+    }
+
+    private boolean isPermitted(PermissionScope source, int depth) {
+        if (source.isTemporary()) {
+            // No rule opens the replies of others. Whoever moves shards must be able to take their dead letters along.
+            return rules.decide(roles, Permission.ADMINISTER, PermissionScope.BROKER)
+                    .isAllowed();
+        } else if (source.kind() == PermissionScope.Kind.QUEUE) {
+            return decide(source, depth).isAllowed();
+        }
+        AuthorizationDecision decision =
+                rules.decide(roles, permission == Permission.BROWSE ? Permission.RECEIVE : permission, source);
+        // Most sources are queues, and a topic of the same name that nobody can have used must not close theirs.
+        return decision.isAllowed() || !decision.isDeniedByRule() && !rules.hasUsers(source) && !sources.exists(source);
+    }
+}

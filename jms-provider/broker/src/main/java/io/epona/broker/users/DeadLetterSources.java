@@ -1,0 +1,103 @@
+package io.epona.broker.users;
+
+import io.epona.broker.settings.DeliveryPolicy;
+import io.epona.broker.settings.DestinationSettings;
+import io.epona.broker.settings.pattern.QueueTemplates;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.Wildcards;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Finds the destinations whose messages the broker may have moved to a queue: as dead letters, as expired messages, or
+ * into quarantine. It is as thread-safe as the functions that it is given.
+ */
+public final class DeadLetterSources {
+    /** Stands for all temporary queues and topics. */
+    private static final PermissionScope TEMPORARY =
+            PermissionScope.queue(Protocol.TEMPORARY_PREFIX + Wildcards.ANY_WORDS);
+
+    /** The forms of a temporary destination's name, without and with shards. */
+    private static final List<String> TEMPORARY_SAMPLES =
+            List.of(Protocol.TEMPORARY_PREFIX + "id", Protocol.TEMPORARY_PREFIX + "shard0.id");
+
+    /** The sources under the default settings. */
+    static final DeadLetterSources DEFAULT = of(DestinationSettings.DEFAULT);
+
+    private final Set<String> templates = new LinkedHashSet<>();
+    private final Map<String, List<PermissionScope>> ofSharedQueues = new HashMap<>();
+    private final Function<String, List<PermissionScope>> byProperties;
+    private final Predicate<String> hasTopic;
+
+    /**
+     * @param byProperties returns the destinations with properties of their own whose messages go to a queue
+     * @param hasTopic whether a topic exists that has a name, or matches a pattern
+     */
+    public DeadLetterSources(
+            DestinationSettings settings,
+            Function<String, List<PermissionScope>> byProperties,
+            Predicate<String> hasTopic) {
+        this.byProperties = byProperties;
+        this.hasTopic = hasTopic;
+        // The default always counts, because dead letters stay where they are when the settings change.
+        templates.add(DeliveryPolicy.DEFAULT.deadLetterQueue());
+        for (DestinationSettings.Rule rule : settings.rules()) {
+            add(rule.policy(), named(rule.pattern().text()));
+        }
+        TEMPORARY_SAMPLES.forEach(name -> add(settings.policy(name), List.of(TEMPORARY)));
+        add(DestinationSettings.QUARANTINE_QUEUE, named(Wildcards.ANY_WORDS));
+        add(DestinationSettings.QUARANTINE_QUEUE, List.of(TEMPORARY));
+    }
+
+    /** Returns the sources that these settings name, without those that only a running broker knows. */
+    public static DeadLetterSources of(DestinationSettings settings) {
+        return new DeadLetterSources(settings, queue -> List.of(), topic -> false);
+    }
+
+    private void add(DeliveryPolicy policy, List<PermissionScope> sources) {
+        add(policy.deadLetterQueue(), sources);
+        add(policy.expiryQueue(), sources);
+    }
+
+    private void add(String target, List<PermissionScope> sources) {
+        if (target.indexOf(QueueTemplates.PLACEHOLDER) >= 0) {
+            templates.add(target);
+        } else if (!target.isEmpty()) {
+            ofSharedQueues.computeIfAbsent(target, name -> new ArrayList<>()).addAll(sources);
+        }
+    }
+
+    /** A queue and a topic of the same name share their settings, and so their dead-letter queue. */
+    private static List<PermissionScope> named(String name) {
+        return List.of(PermissionScope.queue(name), PermissionScope.topic(name));
+    }
+
+    /** Returns the possible sources, whose names may be patterns. Empty for an ordinary queue. */
+    List<PermissionScope> of(String queue) {
+        List<PermissionScope> sources = new ArrayList<>(ofSharedQueues.getOrDefault(queue, List.of()));
+        for (String template : templates) {
+            String source = QueueTemplates.sourceOf(template, queue);
+            if (source != null) {
+                sources.addAll(source.equals(QueueTemplates.TEMPORARY) ? List.of(TEMPORARY) : named(source));
+            }
+        }
+        sources.addAll(byProperties.apply(queue));
+        return sources;
+    }
+
+    /** Whether a queue is named after the temporary destinations, as {@code DLQ.temporary} is. */
+    boolean isOnlyForTemporaries(String queue) {
+        return templates.stream()
+                .anyMatch(template -> QueueTemplates.TEMPORARY.equals(QueueTemplates.sourceOf(template, queue)));
+    }
+
+    boolean exists(PermissionScope topic) {
+        return hasTopic.test(topic.name());
+    }
+}
