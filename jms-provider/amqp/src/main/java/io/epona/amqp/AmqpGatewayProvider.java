@@ -19,7 +19,8 @@ public final class AmqpGatewayProvider implements GatewayProvider {
     @Override
     public Gateway start(GatewayHost host, GatewaySettings settings) throws IOException {
         AmqpCodec codec = new AmqpCodec();
-        MessageConverter converter = new MessageConverter(host.platform().clock(), host.hasUsers(), host.verifiesSenders());
+        MessageConverter converter =
+                new MessageConverter(host.platform().clock(), host.hasUsers(), host.verifiesSenders());
         return GatewayServer.start(protocol(), host, settings, socket -> {
             AmqpConnection connection = new AmqpConnection(socket, codec, converter);
             socket.channel().pipeline().addLast(connection);

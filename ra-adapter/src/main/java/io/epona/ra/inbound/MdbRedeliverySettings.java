@@ -29,7 +29,9 @@ final class MdbRedeliverySettings {
         this.bean = bean;
         want("maxDeliveries", config.maxDeliveries());
         want("redeliveryDelayMs", config.redeliveryDelayMs());
-        want("deadLetterQueue", config.deadLetterQueue());
+        // As the broker stores it, so that the same queue does not count as a change.
+        String queue = config.deadLetterQueue();
+        want("deadLetterQueue", queue == null ? null : queue.replaceFirst("^queue://(?=.)", ""));
     }
 
     private void want(String key, Object value) {

@@ -94,7 +94,8 @@ class SenderFieldsTest {
     void shouldChangeAnUnstampedMessageOnlyIfItsEnvelopeNamesAnUncheckedSender() throws Exception {
         EponaToAmqp withLogins = new EponaToAmqp(true, false);
         byte[] honest = AmqpBytes.stored(userId("alice"), claim("alice"), BODY).encode();
-        assertArrayEquals(new EponaToAmqp(false, false).convert(honest, 1, NOW_MS), withLogins.convert(honest, 1, NOW_MS));
+        assertArrayEquals(
+                new EponaToAmqp(false, false).convert(honest, 1, NOW_MS), withLogins.convert(honest, 1, NOW_MS));
 
         for (GatewayMessage hiding : List.of(
                 AmqpBytes.stored(userId("root"), BODY),

@@ -20,6 +20,7 @@ import io.epona.server.message.MessageBodyFormat;
 import io.epona.server.message.MessageDisplayFields;
 import io.epona.server.message.MessageHeadersRow;
 import io.epona.server.shell.BulkOperationResult;
+import io.epona.server.shell.DestinationUriParser;
 import io.epona.server.text.LazilyGeneratedText;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -49,7 +50,7 @@ final class MessageApi {
     private final Object decoding = new Object();
 
     HttpHandlerResponse list(HttpHandlerRequest request) throws HttpException, JMSException {
-        String queue = request.require("queue");
+        String queue = DestinationUriParser.queueName(request.require("queue"));
         MessagePage page = page(request);
         String selector = selector(request);
         HttpUserBrokerConnection httpUserBrokerConnection = request.connection();
@@ -160,27 +161,27 @@ final class MessageApi {
     }
 
     HttpHandlerResponse purge(HttpHandlerRequest request) throws HttpException, JMSException {
-        String queue = request.require("queue");
+        String queue = DestinationUriParser.queueName(request.require("queue"));
         EponaAdmin admin = request.connection().admin();
         return handled("purged", admin.purge(queue, selectorOfChange(request), EponaAdmin.NO_LIMIT, count -> {}));
     }
 
     HttpHandlerResponse move(HttpHandlerRequest request) throws HttpException, JMSException {
-        String queue = request.require("queue");
-        String target = request.require("target");
+        String queue = DestinationUriParser.queueName(request.require("queue"));
+        String target = DestinationUriParser.queueName(request.require("target"));
         EponaAdmin admin = request.connection().admin();
         return handled("moved", admin.move(queue, target, selectorOfChange(request), EponaAdmin.NO_LIMIT, count -> {}));
     }
 
     HttpHandlerResponse sendBack(HttpHandlerRequest request) throws HttpException, JMSException {
-        String queue = request.require("queue");
+        String queue = DestinationUriParser.queueName(request.require("queue"));
         EponaAdmin admin = request.connection().admin();
         return HttpHandlerResponse.json(DeadLetterReturnRow.of(
                 admin.returnDeadLetters(queue, selectorOfChange(request), EponaAdmin.NO_LIMIT, count -> {})));
     }
 
     HttpHandlerResponse replay(HttpHandlerRequest request) throws HttpException, JMSException {
-        String queue = request.require("queue");
+        String queue = DestinationUriParser.queueName(request.require("queue"));
         Instant now = InstantSource.system().instant();
         String end = request.text("to", "");
         Replay replay;
@@ -191,7 +192,7 @@ final class MessageApi {
                     TimeArgumentParser.parse(request.require("from"), now),
                     end.isEmpty() ? null : TimeArgumentParser.parse(end, now),
                     request.text("selector", ""),
-                    request.text("target", queue));
+                    DestinationUriParser.queueName(request.text("target", "queue://" + queue)));
         } catch (IllegalArgumentException e) {
             throw new HttpException(HttpException.BAD_REQUEST, e.getMessage());
         }

@@ -7,6 +7,7 @@ import io.epona.protocol.text.StartPosition;
 import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpHandlerRequest;
 import io.epona.server.http.HttpHandlerResponse;
+import io.epona.server.shell.DestinationUriParser;
 import io.epona.server.subscription.DurableSubscriptionRequest;
 import io.epona.server.text.DueTimeParser;
 import jakarta.jms.Connection;
@@ -20,12 +21,12 @@ import java.util.Map;
 /** The API handlers for delayed messages, schedules, and the start positions of durable subscriptions. */
 final class SchedulingApi {
     HttpHandlerResponse delayed(HttpHandlerRequest request) throws HttpException, JMSException {
-        String queue = "queue://" + request.require("queue");
+        String queue = "queue://" + DestinationUriParser.queueName(request.require("queue"));
         return HttpHandlerResponse.report(request.connection(), ReportType.DELAYED_MESSAGES, queue);
     }
 
     HttpHandlerResponse reschedule(HttpHandlerRequest request) throws HttpException, JMSException {
-        String queue = request.require("queue");
+        String queue = DestinationUriParser.queueName(request.require("queue"));
         Instant due;
         try {
             due = DueTimeParser.parse(
@@ -42,7 +43,7 @@ final class SchedulingApi {
     }
 
     HttpHandlerResponse cancel(HttpHandlerRequest request) throws HttpException, JMSException {
-        String queue = request.require("queue");
+        String queue = DestinationUriParser.queueName(request.require("queue"));
         return MessageApi.handled(
                 "cancelled",
                 request.connection()

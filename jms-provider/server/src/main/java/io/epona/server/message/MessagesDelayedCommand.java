@@ -28,7 +28,7 @@ final class MessagesDelayedCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        AdminCommandOptions.queueName(queue);
+        String name = AdminCommandOptions.queueName(queue);
         try (EponaAdmin admin = options.connectForListing()) {
             new ReportPrinter<>(ReportType.DELAYED_MESSAGES)
                     .column("MESSAGE", DelayedMessageRow::messageId)
@@ -36,7 +36,7 @@ final class MessagesDelayedCommand implements Callable<Integer> {
                     .time("SENT", DelayedMessageRow::timestampMs)
                     .column("DELIVERIES", DelayedMessageRow::deliveries)
                     .column("BYTES", DelayedMessageRow::bytes)
-                    .print(admin, queue, options);
+                    .print(admin, "queue://" + name, options);
         }
         return options.listingExitCode();
     }

@@ -113,17 +113,7 @@ final class MessagesReplayCommand implements Callable<Integer> {
         Instant start = from == null ? Instant.EPOCH : time("--from", from, now);
         Instant end = to == null ? null : time("--to", to, now);
         return new Replay(
-                !isTopic,
-                name,
-                start,
-                end,
-                selector,
-                target == null ? name : AdminCommandOptions.queueName(toUri(target)));
-    }
-
-    /** {@code --to-queue} is always a queue, so its scheme is optional. */
-    private static String toUri(String queue) {
-        return queue.contains("://") ? queue : "queue://" + queue;
+                !isTopic, name, start, end, selector, target == null ? name : AdminCommandOptions.queueName(target));
     }
 
     private static Instant time(String option, String text, Instant now) throws CommandFailedException {

@@ -105,9 +105,11 @@ public final class AdminCommandOptions {
         }
     }
 
-    /** The name in {@code queue://name}. */
+    /** The name of a queue that is given as {@code name} or as {@code queue://name}. */
     public static String queueName(String destination) throws CommandFailedException {
-        if (!DestinationUriParser.isValid(destination) || DestinationUriParser.isTopic(destination)) {
+        if (!destination.isEmpty() && !destination.contains("://")) {
+            return destination;
+        } else if (!DestinationUriParser.isValid(destination) || DestinationUriParser.isTopic(destination)) {
             throw new CommandFailedException(
                     CliExitCode.USAGE, "queue must be queue://name: destination=" + destination, null);
         }

@@ -23,6 +23,11 @@ public final class DestinationUriParser {
         return text.startsWith(TOPIC);
     }
 
+    /** Returns the name of a queue that is given as {@code name} or as {@code queue://name}. */
+    public static String queueName(String text) {
+        return text.startsWith(QUEUE) && text.length() > QUEUE.length() ? text.substring(QUEUE.length()) : text;
+    }
+
     /** @throws InvalidDestinationException if the text does not have the form of a destination */
     public static Destination of(Session session, String text) throws JMSException {
         if (!isValid(text)) {

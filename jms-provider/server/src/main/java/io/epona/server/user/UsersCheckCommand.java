@@ -93,7 +93,8 @@ final class UsersCheckCommand implements Callable<Integer> {
         if (users.user(name) == null) {
             throw new CommandFailedException(CliExitCode.FAILED, "no such user: user=" + name, null);
         }
-        AuthorizationDecision decision = users.decide(users.user(name), wanted, scope, DeadLetterSources.of(configuration.destinations()));
+        AuthorizationDecision decision =
+                users.decide(users.user(name), wanted, scope, DeadLetterSources.of(configuration.destinations()));
         print(decision);
         return decision.isAllowed() ? CliExitCode.OK : CliExitCode.FAILED;
     }

@@ -43,6 +43,10 @@ export function takeMissingShards() {
 export async function callApi(path, parameters = {}, method = "GET", body = undefined) {
     const pairs = Object.entries(parameters).flatMap(([name, values]) => [values].flat().map((value) => [name, value]));
     const query = new URLSearchParams(pairs.filter(([, value]) => value !== ""));
+    if (query.get("queue")?.startsWith("queue://")) {
+        // This is part of the queue's name, and the API removes one such prefix.
+        query.set("queue", `queue://${query.get("queue")}`);
+    }
     const response = await fetch(`api/${path}?${query}`, { method, body });
     response.headers.get("Epona-Missing-Shards")?.split(",").forEach((shard) => missingShards.add(shard));
     const result = parseJson(await response.text());

@@ -111,9 +111,11 @@ class SafeDefaultsTest {
         assertUnreadable("shop", "DLQ.payroll");
         assertThrows(
                 JMSSecurityException.class, () -> shop.move("DLQ.payroll", "orders", "", EponaAdmin.NO_LIMIT, n -> {}));
-        assertThrows(JMSSecurityException.class, () -> shop.setQueueProperties(
-                "DLQ.payroll", false, Map.of("deadLetterQueue", "orders")));
-        assertEquals("salary", as("hr").createConsumer(new EponaQueue("DLQ.payroll")).receiveBody(String.class, TIMEOUT_MS));
+        assertThrows(
+                JMSSecurityException.class,
+                () -> shop.setQueueProperties("DLQ.payroll", false, Map.of("deadLetterQueue", "orders")));
+        assertEquals(
+                "salary", as("hr").createConsumer(new EponaQueue("DLQ.payroll")).receiveBody(String.class, TIMEOUT_MS));
     }
 
     @Test
@@ -126,7 +128,8 @@ class SafeDefaultsTest {
         assertThrows(JMSSecurityRuntimeException.class, () -> early.receive(TIMEOUT_MS));
         assertEquals("dead", admin("admin").queue("payroll").properties().get("deadLetterQueue"));
         assertUnreadable("shop", "dead");
-        assertEquals(200, rig.ask("GET", "/api/messages?queue=queue://dead", "hr").statusCode());
+        assertEquals(
+                200, rig.ask("GET", "/api/messages?queue=queue://dead", "hr").statusCode());
         assertEquals("salary", as("hr").createConsumer(new EponaQueue("dead")).receiveBody(String.class, TIMEOUT_MS));
     }
 
