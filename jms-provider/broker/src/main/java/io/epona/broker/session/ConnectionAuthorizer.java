@@ -217,11 +217,6 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
         }
     }
 
-    /** Whether the broker has a permissions file. */
-    boolean hasRules() {
-        return access.users().hasRights();
-    }
-
     /** Audits a request for another user's XA branch. A transaction manager repeats it, so it is logged once. */
     void auditBranchDenial(BranchXid xid) {
         if (auditedDenials.size() >= CACHE_LIMIT) {

@@ -79,7 +79,7 @@ final class XaBranchAuthorizer {
         if (access == null || access.users().contains(connection.userName())) {
             return true;
         } else if (access.needs().isEmpty()) {
-            return isXidEnough || access.users().isEmpty() || !authorizer.hasRules();
+            return isXidEnough || access.users().isEmpty() || !authorizer.isRestricted();
         }
         return access.isMetBy(need -> authorizer.has(need.permission(), need.scope()));
     }
