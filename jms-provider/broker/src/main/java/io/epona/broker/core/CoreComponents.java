@@ -480,7 +480,7 @@ final class CoreComponents {
                 router,
                 largeCommitter,
                 deadLetters,
-                new XaBranchAccessReader(delivery.reader),
+                new XaBranchAccessReader(destinations),
                 delivery.removal,
                 delivery.redelivery,
                 keyHolds::release);

@@ -16,8 +16,10 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The routes of all destinations, with their selectors parsed. Event loop only. */
@@ -144,6 +146,19 @@ public final class RouteTable {
     /** Whether a route may send to this destination. */
     public boolean isTarget(String name, boolean isQueue) {
         return !targetsOf(isQueue).matching(name).isEmpty();
+    }
+
+    /** The destinations and wildcard topics from which a chain of routes may lead to this destination. */
+    public Set<QueueName> sourcesOf(String name, boolean isQueue) {
+        Set<QueueName> sources = new LinkedHashSet<>();
+        Deque<Entry> open = new ArrayDeque<>(targetsOf(isQueue).matching(name));
+        while (!open.isEmpty()) {
+            QueueName source = open.poll().source();
+            if (sources.add(source)) {
+                open.addAll(targetsOf(!source.isTopic()).matching(source.destination()));
+            }
+        }
+        return sources;
     }
 
     /** Changes whenever the routes of a destination, or the queues that they stand for, may have changed. */

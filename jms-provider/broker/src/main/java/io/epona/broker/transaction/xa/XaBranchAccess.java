@@ -5,6 +5,7 @@ import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.Protocol;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -23,14 +24,27 @@ public record XaBranchAccess(Set<String> users, Set<Need> needs, boolean isOneEn
     private static final String USER = "user";
     private static final String ONE_IS_ENOUGH = "any";
 
-    /** A permission on a destination. */
-    public record Need(Permission permission, PermissionScope scope) {}
+    /**
+     * A permission on a destination.
+     *
+     * @param alternatives destinations on which the permission is as good; they are not journaled
+     */
+    public record Need(Permission permission, PermissionScope scope, List<PermissionScope> alternatives) {
+        Need(Permission permission, PermissionScope scope) {
+            this(permission, scope, List.of());
+        }
+
+        private boolean isMetBy(Predicate<Need> isPermitted) {
+            return isPermitted.test(this)
+                    || alternatives.stream().anyMatch(other -> isPermitted.test(new Need(permission, other)));
+        }
+    }
 
     /** Whether a client with these permissions may use the branch's destinations. True if it has none. */
     public boolean isMetBy(Predicate<Need> isPermitted) {
         return isOneEnough && !needs.isEmpty()
-                ? needs.stream().anyMatch(isPermitted)
-                : needs.stream().allMatch(isPermitted);
+                ? needs.stream().anyMatch(need -> need.isMetBy(isPermitted))
+                : needs.stream().allMatch(need -> need.isMetBy(isPermitted));
     }
 
     /** The form in the journal. If the needs do not fit, the branch is left to its users and to administrators. */

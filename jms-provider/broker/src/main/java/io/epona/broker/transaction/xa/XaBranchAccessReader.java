@@ -1,14 +1,14 @@
 package io.epona.broker.transaction.xa;
 
+import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestination;
-import io.epona.broker.destination.delivery.QueuedMessageReader;
+import io.epona.broker.destination.Topic;
 import io.epona.broker.destination.delivery.RouteResolver;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.selector.MessagePropertyReader;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.transaction.XaBranchWork;
 import io.epona.broker.transaction.large.LargeTransaction.DestinationSends;
-import io.epona.broker.transaction.large.LargeTransactionIterator;
 import io.epona.broker.transaction.xa.XaBranchAccess.Need;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
@@ -24,14 +24,14 @@ public final class XaBranchAccessReader {
     /** A sender can set the property to anything, which concerns only its own branch. */
     private static final Pattern DESTINATION = Pattern.compile("(queue|topic)://\\P{Cc}{1,1024}");
 
-    private final QueuedMessageReader reader;
+    private final DestinationRegistry destinations;
     private final MessagePropertyReader routedFrom = new MessagePropertyReader(RouteResolver.ROUTED_FROM);
 
-    public XaBranchAccessReader(QueuedMessageReader reader) {
-        this.reader = reader;
+    public XaBranchAccessReader(DestinationRegistry destinations) {
+        this.destinations = destinations;
     }
 
-    /** May read one message for each destination of a large branch. A prepared branch keeps the result. */
+    /** Reads nothing from the journal. A prepared branch keeps the result. */
     XaBranchAccess of(XaBranch branch) {
         if (branch.preparedAccess() != null) {
             return branch.preparedAccess();
@@ -40,7 +40,7 @@ public final class XaBranchAccessReader {
         XaBranchWork work = branch.work();
         work.consumed().keySet().forEach(queue -> needs.add(toReceive(queue)));
         work.forEachSent((message, send) -> addSend(message, needs));
-        work.spilledSends().forEach(spilled -> spilled.transaction().parts().forEach(part -> addFirst(part, needs)));
+        work.spilledSends().forEach(spilled -> spilled.transaction().parts().forEach(part -> addSpilled(part, needs)));
         for (XaParticipantSession session : branch.associatedSessions()) {
             session.queuesInFlight().forEach(queue -> needs.add(toReceive(queue)));
             session.transaction().sources().forEach(source -> needs.add(toSend(source)));
@@ -56,14 +56,16 @@ public final class XaBranchAccessReader {
         return access;
     }
 
-    private void addFirst(DestinationSends sends, Set<Need> needs) {
-        LargeTransactionIterator each = new LargeTransactionIterator(List.of(sends));
-        StoredMessage message = null;
-        while (message == null && each.next()) {
-            message = reader.pending(each.chunk(), each.index());
-        }
-        if (message != null) {
-            addSend(message, needs);
+    /** Only the journal knows whether these are routed copies, so the source of any route to them is as good. */
+    private void addSpilled(DestinationSends sends, Set<Need> needs) {
+        MessageQueue queue = destinations.queueByNumber(sends.destination());
+        Topic topic = destinations.topicByNumber(sends.destination());
+        if (queue != null || topic != null) {
+            String name = queue != null ? queue.name() : topic.name();
+            List<PermissionScope> sources = destinations.policies().routes().sourcesOf(name, queue != null).stream()
+                    .map(source -> scopeOf(source.destination(), !source.isTopic()))
+                    .toList();
+            needs.add(new Need(Permission.SEND, scopeOf(name, queue != null), sources));
         }
     }
 
