@@ -2,8 +2,8 @@ package io.epona.jms.link;
 
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.UriText;
-import java.util.Objects;
-import java.util.stream.Stream;
+import java.util.Arrays;
+import java.util.List;
 
 /**
  * The URI and credentials with which to connect, and what earlier connections have found there.
@@ -55,8 +55,14 @@ public record BrokerUriAndCredentials(
     /** Whether both are known to log in as the same user. Without a name, a token or a certificate may decide that. */
     public boolean isSameUser(BrokerUriAndCredentials other) {
         return credentials.isSameUser(other.credentials)
-                && (!credentials.isAnonymous()
-                        || Stream.of(UriText.TOKEN_FILE, UriText.TLS_CERTIFICATE)
-                                .allMatch(option -> Objects.equals(uri.text(option), other.uri.text(option))));
+                && (!credentials.isAnonymous() || loginSources().equals(other.loginSources()));
+    }
+
+    /** The token file, certificate file and {@code SSLContext}, of which any may be null. */
+    private List<Object> loginSources() {
+        return Arrays.asList(
+                uri.text(UriText.TOKEN_FILE),
+                uri.text(UriText.TLS_CERTIFICATE),
+                uri.tls() == null ? null : uri.tls().context());
     }
 }
