@@ -12,7 +12,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Compares the estimate with the heap that the densest form of each expression retains. */
 @Extended
 class SelectorHeapTest {
-    private static final long SAMPLE_BYTES = 8 * 1024 * 1024;
+    /** Far more than the megabyte or so by which the remains of other tests in the JVM change meanwhile. */
+    private static final long SAMPLE_BYTES = 48 * 1024 * 1024;
+
     private static final int FIRST_IDEOGRAPH = 0x4E00;
 
     /** The serial collector leaves some garbage in place, except in every fourth full collection. */
@@ -55,13 +57,15 @@ class SelectorHeapTest {
     void shouldCoverTheRetainedHeap(String head, String part, String tail) throws Exception {
         long estimate = MessageSelector.heapBytesOf(MessageSelector.parse(textOf(head, part, tail)));
         List<MessageSelector> kept = new ArrayList<>();
-        long before = liveBytes();
-
         while (kept.size() * estimate < SAMPLE_BYTES) {
             kept.add(MessageSelector.parse(textOf(head, part, tail)));
         }
 
-        long retained = (liveBytes() - before) / kept.size();
+        long withSelectors = liveBytes();
+        int count = kept.size();
+        kept.clear();
+
+        long retained = (withSelectors - liveBytes()) / count;
         assertTrue(
                 retained < estimate * 1.1 && retained > estimate / 2, "retained=" + retained + " estimate=" + estimate);
     }

@@ -139,6 +139,6 @@ class AsyncAcknowledgeTest {
         IllegalArgumentException e = assertThrows(
                 IllegalArgumentException.class, () -> EponaUri.parse("epona://127.0.0.1?blockOnAcknowledge=false"));
 
-        assertTrue(e.getMessage().contains("nearest=asyncAcknowledge"), e.getMessage());
+        assertTrue(e.getMessage().contains("replacement=\"asyncAcknowledge=true"), e.getMessage());
     }
 }
