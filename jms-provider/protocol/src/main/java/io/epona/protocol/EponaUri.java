@@ -69,7 +69,8 @@ public record EponaUri(
         if (address.indexOf('@') >= 0 || USER_INFO.matcher(uri).lookingAt()) {
             throw noCredentials("user in front of @");
         } else if (PASSWORD.matcher(uri).find()) {
-            throw noCredentials("option password");
+            throw noCredentials(
+                    uri.contains("StorePassword") ? "a keystore's password; use tlsPasswordFile" : "option password");
         }
         Map<UriOption, Integer> options = new EnumMap<>(UriOption.class);
         Map<UriText, String> texts = new EnumMap<>(UriText.class);

@@ -156,6 +156,7 @@ class EponaUriTest {
         "epona://alice:secret?secret@a, do not belong in a URI",
         "epona://a?user=alice&password=%secret, do not belong in a URI",
         "epona://a:1;password=secret, do not belong in a URI",
+        "epona+tls://a?keyStorePassword=secret, use tlsPasswordFile",
         "epona://a&password=secret, do not belong in a URI",
         "epona://a?heartbeatMs=100;trustStorePassword=secret, do not belong in a URI",
         "epona://a?password:secret, option=password",

@@ -252,7 +252,10 @@ public final class DestinationAdminHandler {
             throws RequestRejectedException {
         for (String key : TARGET_KEYS) {
             String pattern = changes.get(key);
-            if (pattern != null && !pattern.isEmpty()) {
+            if (pattern != null && pattern.startsWith("topic://")) {
+                throw new RequestRejectedException(
+                        ErrorCode.INVALID_PROPERTY, "value must name a queue: key=" + key + " value=" + pattern);
+            } else if (pattern != null && !pattern.isEmpty()) {
                 String target = DeliveryPolicy.queueOf(pattern, name);
                 DeadLetterRoutes.checkName(target);
                 request.authorizer().require(Permission.ADMINISTER, PermissionScope.queue(target));

@@ -143,6 +143,15 @@ class SafeDefaultsTest {
     }
 
     @Test
+    void shouldRejectATopicAsADeadLetterQueue() throws Exception {
+        start(RULES);
+
+        Exception e = assertThrows(Exception.class, () -> deadLetterASalary("topic://dead"));
+
+        assertTrue(e.getMessage().contains("value must name a queue: key=deadLetterQueue"), e.getMessage());
+    }
+
+    @Test
     void shouldKeepAnOriginOnlyIfItsSenderMaySendThere() throws Exception {
         start(RULES);
         as("shop")
