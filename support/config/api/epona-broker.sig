@@ -834,6 +834,7 @@ CLSS abstract interface io.epona.broker.settings.package-info
 
 CLSS public final io.epona.broker.users.AuthorizationDecision
 cons public init(boolean,int,java.lang.String)
+cons public init(boolean,int,java.lang.String,java.lang.String)
 meth public boolean isAllowed()
 meth public boolean isDeniedByRule()
 meth public final boolean equals(java.lang.Object)
@@ -841,6 +842,7 @@ meth public final int hashCode()
 meth public final java.lang.String toString()
 meth public int line()
 meth public java.lang.String describe()
+meth public java.lang.String hint()
 meth public java.lang.String reason()
 supr java.lang.Record
 
@@ -849,7 +851,8 @@ fld public final static io.epona.broker.users.User USER
 supr java.lang.Object
 
 CLSS public final io.epona.broker.users.DeadLetterSources
-cons public init(io.epona.broker.settings.DestinationSettings,java.util.function.Function<java.lang.String,java.util.List<io.epona.broker.users.PermissionScope>>,java.util.function.Predicate<java.lang.String>)
+cons public init(io.epona.broker.settings.DestinationSettings,java.util.function.Supplier<java.util.Map<java.lang.String,java.util.List<io.epona.broker.users.PermissionScope>>>,java.util.function.Predicate<java.lang.String>)
+fld public final static io.epona.broker.users.DeadLetterSources NONE
 meth public static io.epona.broker.users.DeadLetterSources of(io.epona.broker.settings.DestinationSettings)
 supr java.lang.Object
 

@@ -19,6 +19,7 @@ import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.reserve.DiskReserve;
 import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.broker.users.AuthorizationDecision;
+import io.epona.broker.users.DeadLetterSources;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.broker.users.Quota;
@@ -146,6 +147,13 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
     @Override
     public boolean has(Permission permission, PermissionScope scope) {
         return access.decide(user, permission, scope).isAllowed();
+    }
+
+    /** Like {@link #has}, but treats a dead-letter queue as any other. */
+    boolean hasIgnoringSources(Permission permission, PermissionScope scope) {
+        return access.users()
+                .decide(user, permission, scope, DeadLetterSources.NONE)
+                .isAllowed();
     }
 
     /** Returns a durable subscription, provided that the client has a permission on its topic. */

@@ -81,7 +81,10 @@ final class XaBranchAuthorizer {
         } else if (access.needs().isEmpty()) {
             return isXidEnough || access.users().isEmpty() || !authorizer.isRestricted();
         }
-        return access.isMetBy(need -> authorizer.has(need.permission(), need.scope()));
+        // A branch without users may be from an earlier build, which let a general rule open every dead-letter queue.
+        return access.isMetBy(need -> access.users().isEmpty()
+                ? authorizer.hasIgnoringSources(need.permission(), need.scope())
+                : authorizer.has(need.permission(), need.scope()));
     }
 
     private static boolean isInGroup(ConnectionAuthorizer authorizer, BranchXid xid) {

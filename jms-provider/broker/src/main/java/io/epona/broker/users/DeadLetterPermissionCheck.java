@@ -1,9 +1,11 @@
 package io.epona.broker.users;
 
 import io.epona.broker.settings.NamePattern;
+import io.epona.broker.settings.pattern.QueueTemplates;
 import io.epona.broker.users.PermissionRule.DestinationPattern;
 import io.epona.protocol.Wildcards;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,13 +44,13 @@ final class DeadLetterPermissionCheck {
     /** @param depth 0 for the queue that the user asks for, whose name is never a pattern */
     private AuthorizationDecision decide(PermissionScope queue, int depth) {
         boolean isPattern = depth > 0 && NamePattern.isPattern(queue.name());
-        List<PermissionScope> candidates = sources.of(queue.name());
+        List<PermissionScope> candidates = isPattern ? sources.ofAll(queue.name()) : sources.of(queue.name());
         AuthorizationDecision refusal = PermissionRules.NO_RULE;
         for (PermissionRule rule : rules.candidatesFor(queue)) {
             if (!rule.appliesTo(roles, permission) || !rule.decides(queue, isPattern)) {
                 continue;
             } else if (!rule.isAllowing()) {
-                return rule.decision();
+                return new AuthorizationDecision(false, rule.line(), rule.text(), refusal.hint());
             }
             Optional<PermissionScope> closed = candidates.stream()
                     .filter(source -> !names(rule, queue, source) && !isOpen(source, depth + 1))
@@ -56,12 +58,15 @@ final class DeadLetterPermissionCheck {
             if (closed.isEmpty()) {
                 return rule.decision();
             }
-            refusal = new AuthorizationDecision(
-                    false,
-                    rule.line(),
-                    rule.text() + " # too general, since this queue may have messages of " + closed.get());
+            refusal = new AuthorizationDecision(false, rule.line(), rule.text(), hint(rule, closed.get()));
         }
         return refusal;
+    }
+
+    private static String hint(PermissionRule rule, PermissionScope source) {
+        return "queue may have messages of a destination that the user may not read, add a rule that names the queue:"
+                + " source=" + (source.isTemporary() ? QueueTemplates.TEMPORARY : source) + " tooGeneralLine="
+                + rule.line();
     }
 
     /** Whether a rule has the queue's name, or a pattern that tells it from its source, as {@code DLQ.#} does. */
@@ -71,9 +76,15 @@ final class DeadLetterPermissionCheck {
                 .map(DestinationPattern::pattern)
                 .filter(pattern -> pattern.matches(queue.name()))
                 .anyMatch(pattern -> !NamePattern.isPattern(pattern.text())
-                        || !pattern.covers(source.name())
-                                && !Arrays.stream(Wildcards.words(pattern.text()))
-                                        .allMatch(Wildcards::isPattern));
+                        || !pattern.covers(source.name()) && hasAddedWord(pattern, queue, source));
+    }
+
+    /** Whether a pattern spells out a word that the queue's name adds to its source's, such as {@code DLQ}. */
+    private static boolean hasAddedWord(NamePattern pattern, PermissionScope queue, PermissionScope source) {
+        List<String> added = new ArrayList<>(List.of(Wildcards.words(queue.name())));
+        List.of(Wildcards.words(source.name())).forEach(added::remove);
+        added.removeIf(Wildcards::isPattern);
+        return !Collections.disjoint(added, List.of(Wildcards.words(pattern.text())));
     }
 
     private boolean isOpen(PermissionScope source, int depth) {
@@ -94,9 +105,9 @@ final class DeadLetterPermissionCheck {
         } else if (source.kind() == PermissionScope.Kind.QUEUE) {
             return decide(source, depth).isAllowed();
         }
-        AuthorizationDecision decision =
-                rules.decide(roles, permission == Permission.BROWSE ? Permission.RECEIVE : permission, source);
-        // Most sources are queues, and a topic of the same name that nobody can have used must not close theirs.
-        return decision.isAllowed() || !decision.isDeniedByRule() && !rules.hasUsers(source) && !sources.exists(source);
+        Permission onTopic = permission == Permission.BROWSE ? Permission.RECEIVE : permission;
+        // Most sources are queues, and a topic of the same name that probably never existed must not close theirs.
+        return rules.decide(roles, onTopic, source).isAllowed()
+                || !rules.reserves(source, roles, onTopic) && !sources.exists(source);
     }
 }

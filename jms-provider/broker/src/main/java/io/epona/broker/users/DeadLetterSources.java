@@ -2,6 +2,7 @@ package io.epona.broker.users;
 
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationSettings;
+import io.epona.broker.settings.NamePattern;
 import io.epona.broker.settings.pattern.QueueTemplates;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.Wildcards;
@@ -11,8 +12,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Finds the destinations whose messages the broker may have moved to a queue: as dead letters, as expired messages, or
@@ -27,24 +28,31 @@ public final class DeadLetterSources {
     private static final List<String> TEMPORARY_SAMPLES =
             List.of(Protocol.TEMPORARY_PREFIX + "id", Protocol.TEMPORARY_PREFIX + "shard0.id");
 
+    /** Knows no dead-letter queues, so that the first matching rule decides about every queue. */
+    public static final DeadLetterSources NONE = new DeadLetterSources(Map::of, topic -> false);
+
     /** The sources under the default settings. */
     static final DeadLetterSources DEFAULT = of(DestinationSettings.DEFAULT);
 
     private final Set<String> templates = new LinkedHashSet<>();
     private final Map<String, List<PermissionScope>> ofSharedQueues = new HashMap<>();
-    private final Function<String, List<PermissionScope>> byProperties;
+    private final Supplier<Map<String, List<PermissionScope>>> byProperties;
     private final Predicate<String> hasTopic;
 
+    private DeadLetterSources(Supplier<Map<String, List<PermissionScope>>> byProperties, Predicate<String> hasTopic) {
+        this.byProperties = byProperties;
+        this.hasTopic = hasTopic;
+    }
+
     /**
-     * @param byProperties returns the destinations with properties of their own whose messages go to a queue
+     * @param byProperties returns the destinations with properties of their own, by the queue that their messages go to
      * @param hasTopic whether a topic exists that has a name, or matches a pattern
      */
     public DeadLetterSources(
             DestinationSettings settings,
-            Function<String, List<PermissionScope>> byProperties,
+            Supplier<Map<String, List<PermissionScope>>> byProperties,
             Predicate<String> hasTopic) {
-        this.byProperties = byProperties;
-        this.hasTopic = hasTopic;
+        this(byProperties, hasTopic);
         // The default always counts, because dead letters stay where they are when the settings change.
         templates.add(DeliveryPolicy.DEFAULT.deadLetterQueue());
         for (DestinationSettings.Rule rule : settings.rules()) {
@@ -57,7 +65,7 @@ public final class DeadLetterSources {
 
     /** Returns the sources that these settings name, without those that only a running broker knows. */
     public static DeadLetterSources of(DestinationSettings settings) {
-        return new DeadLetterSources(settings, queue -> List.of(), topic -> false);
+        return new DeadLetterSources(settings, Map::of, topic -> false);
     }
 
     private void add(DeliveryPolicy policy, List<PermissionScope> sources) {
@@ -87,7 +95,26 @@ public final class DeadLetterSources {
                 sources.addAll(source.equals(QueueTemplates.TEMPORARY) ? List.of(TEMPORARY) : named(source));
             }
         }
-        sources.addAll(byProperties.apply(queue));
+        sources.addAll(byProperties.get().getOrDefault(queue, List.of()));
+        return sources;
+    }
+
+    /** Returns the sources of all queues that match a pattern. A queue that is known by name stands for its own. */
+    List<PermissionScope> ofAll(String pattern) {
+        List<PermissionScope> sources = of(pattern);
+        List<String> queues = new ArrayList<>(ofSharedQueues.keySet());
+        queues.addAll(byProperties.get().keySet());
+        for (String template : templates) {
+            queues.add(template.replace(String.valueOf(QueueTemplates.PLACEHOLDER), QueueTemplates.TEMPORARY));
+            String source = QueueTemplates.sourcesOfAll(template, pattern);
+            if (source != null) {
+                sources.addAll(named(source));
+            }
+        }
+        queues.stream()
+                .filter(NamePattern.of(pattern)::matches)
+                .map(PermissionScope::queue)
+                .forEach(sources::add);
         return sources;
     }
 

@@ -2,6 +2,7 @@ package io.epona.broker.users;
 
 import io.epona.broker.users.PermissionRule.DestinationPattern;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -49,19 +50,18 @@ final class HiddenPermissionRules {
             List<PermissionRule> later) {
         List<PermissionRule> deciding = new ArrayList<>();
         boolean hasRest = false;
-        for (String role : rule.roles()) {
-            Set<String> roles = Set.of(role);
+        List<PermissionRule> covering =
+                earlier.stream().filter(other -> covers(other, destination)).toList();
+        for (String role : rolesOf(rule, covering)) {
             for (Permission permission : rule.rights()) {
                 if (destination.kind() == PermissionScope.Kind.BROKER && permission != Permission.ADMINISTER) {
                     continue;
                 }
-                Optional<PermissionRule> first = earlier.stream()
-                        .filter(other -> other.appliesTo(roles, permission) && covers(other, destination))
-                        .findFirst();
+                Optional<PermissionRule> first = firstFor(role, permission, covering);
                 first.ifPresent(deciding::add);
                 // "allow all" hides "deny all", although it leaves out this permission.
                 if (first.isEmpty() && (permission != Permission.IMPERSONATE || rule.isAllowing())) {
-                    if (rule.isAllowing() || allows(later, permission, destination)) {
+                    if (rule.isAllowing() || allows(later, permission, destination, covering)) {
                         return Optional.empty();
                     }
                     hasRest = true;
@@ -77,12 +77,34 @@ final class HiddenPermissionRules {
         return deciding.stream().findFirst();
     }
 
-    /** The roles do not matter, because a user can have several. */
-    private static boolean allows(List<PermissionRule> rules, Permission permission, DestinationPattern destination) {
+    /** A deny rule for everybody is also meant for the roles of the earlier rules. */
+    private static Set<String> rolesOf(PermissionRule rule, List<PermissionRule> covering) {
+        Set<String> roles = new LinkedHashSet<>(rule.roles());
+        if (!rule.isAllowing() && roles.contains(PermissionRule.EVERYBODY)) {
+            covering.forEach(other -> roles.addAll(other.roles()));
+        }
+        return roles;
+    }
+
+    private static Optional<PermissionRule> firstFor(String role, Permission permission, List<PermissionRule> rules) {
         return rules.stream()
+                .filter(rule -> rule.appliesTo(Set.of(role), permission))
+                .findFirst();
+    }
+
+    /** Any role that the covering rules leave undecided counts, because a user can have several. */
+    private static boolean allows(
+            List<PermissionRule> later,
+            Permission permission,
+            DestinationPattern destination,
+            List<PermissionRule> covering) {
+        return later.stream()
                 .anyMatch(rule -> rule.isAllowing()
                         && rule.rights().contains(permission)
-                        && rule.destinations().stream().anyMatch(destination::overlaps));
+                        && rule.destinations().stream().anyMatch(destination::overlaps)
+                        && rule.roles().stream()
+                                .anyMatch(role ->
+                                        firstFor(role, permission, covering).isEmpty()));
     }
 
     private static boolean covers(PermissionRule rule, DestinationPattern destination) {

@@ -1,6 +1,8 @@
 package io.epona.broker.users;
 
 import io.epona.broker.settings.NamePattern;
+import io.epona.protocol.Wildcards;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -28,6 +30,10 @@ record PermissionRule(
 
         boolean overlaps(DestinationPattern other) {
             return kind == other.kind && pattern.overlaps(other.pattern.text());
+        }
+
+        boolean hasLiteralWord() {
+            return !Arrays.stream(Wildcards.words(pattern.text())).allMatch(Wildcards::isPattern);
         }
 
         private boolean holdsAll(PermissionScope scope, boolean isPattern) {

@@ -62,7 +62,8 @@ public final class PermissionRules {
         PermissionRules read = parse(TextLineReader.all(file), file.toString());
         HiddenPermissionRules.find(read.rules, false).stream().findFirst().ifPresent(hidden -> {
             throw new IllegalArgumentException("invalid permissions file: file=" + file + " line=" + hidden.line()
-                    + " reason=deny rule is hidden by an earlier rule, move it above that one: destination="
+                    + " reason=deny rule is hidden by an earlier rule, move it above that one or remove it:"
+                    + " destination="
                     + hidden.destination() + " hiddenByLine=" + hidden.byLine());
         });
         return read;
@@ -301,16 +302,24 @@ public final class PermissionRules {
         return covers(creators, users);
     }
 
-    /** Whether a rule lets somebody use a topic that has this name or matches it, other than for a backup. */
-    boolean hasUsers(PermissionScope topic) {
+    /**
+     * Whether a rule names a topic with more than wildcards, and either denies it to these roles or lets somebody use
+     * it. The topic's name may be a pattern.
+     */
+    boolean reserves(PermissionScope topic, Set<String> roles, Permission permission) {
         PermissionRule.DestinationPattern wanted =
                 new PermissionRule.DestinationPattern(topic.kind(), NamePattern.of(topic.name()));
         return candidatesFor(topic).stream()
                 .filter(rule ->
-                        rule.isAllowing() && rule.destinations().stream().anyMatch(wanted::overlaps))
-                .anyMatch(rule -> rule.rights().contains(Permission.SEND)
-                        || rule.rights().contains(Permission.RECEIVE)
-                                && !rule.roles().stream().allMatch(this::administersBroker));
+                        rule.destinations().stream().anyMatch(each -> each.hasLiteralWord() && wanted.overlaps(each)))
+                .anyMatch(rule -> rule.isAllowing() ? hasUsers(rule) : rule.appliesTo(roles, permission));
+    }
+
+    /** Whether an allow rule lets somebody send or receive, other than for a backup. */
+    private boolean hasUsers(PermissionRule rule) {
+        return rule.rights().contains(Permission.SEND)
+                || rule.rights().contains(Permission.RECEIVE)
+                        && !rule.roles().stream().allMatch(this::administersBroker);
     }
 
     private boolean administersBroker(String role) {

@@ -58,7 +58,9 @@ class FileSyntaxTest {
             value = {
                 "deny a all topic://#; deny b all topic://*; allow a,b send topic://t|topic://t line=3 hiddenByLine=1",
                 "allow * browse queue://#; deny * all queue://pay; allow * all queue://#|",
-                "allow hr all queue://#; deny * all queue://pay|",
+                "allow hr all queue://#; deny * all queue://pay; allow shop send queue://#|",
+                "allow hr all queue://pay.#; deny * all queue://pay.#|",
+                "allow shop all queue://shop.#; deny * all queue://# topic://#|",
                 "deny guest all queue://pay; allow * all queue://#|",
                 "allow shop all queue://#; deny * all queue://#|",
                 "allow * send queue://#; deny * all queue://#|",
@@ -81,6 +83,9 @@ class FileSyntaxTest {
             delimiter = '|',
             value = {
                 "allow * all queue://#; deny guest all queue://pay.# topic://a|queue://pay.# hiddenByLine=1",
+                "allow app all queue://#; deny * all queue://pay.#|queue://pay.# hiddenByLine=1",
+                "allow app send queue://app.#; deny * all queue://app.pay.#|queue://app.pay.# hiddenByLine=1",
+                "allow app send queue://#; deny * send queue://a; allow app send queue://*|queue://a hiddenByLine=1",
                 "allow * administer broker; deny guest all broker|broker hiddenByLine=1",
                 "allow app send,receive queue://app.#; deny app all queue://app.pay|queue://app.pay hiddenByLine=1",
                 "allow * send queue://a; deny * all queue://pay.>|use #: pattern=pay.>",

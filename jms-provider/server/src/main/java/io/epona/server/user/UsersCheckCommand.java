@@ -127,7 +127,7 @@ final class UsersCheckCommand implements Callable<Integer> {
     }
 
     /**
-     * Has either the deciding rule or a reason.
+     * Has the deciding rule, a reason, or both.
      *
      * @param isAllowed null in text output, which starts with yes or no instead
      */
@@ -145,13 +145,9 @@ final class UsersCheckCommand implements Callable<Integer> {
     private void print(AuthorizationDecision decision) {
         DecidingRule rule =
                 decision.line() > 0 ? new DecidingRule(rightsFile, decision.line(), decision.reason()) : null;
+        String reason = rule == null ? decision.reason() : decision.hint();
         Result result = new Result(
-                isJson ? decision.isAllowed() : null,
-                name,
-                right,
-                destination,
-                rule,
-                rule == null ? decision.reason() : null);
+                isJson ? decision.isAllowed() : null, name, right, destination, rule, reason.isEmpty() ? null : reason);
         PrintWriter out = spec.commandLine().getOut();
         out.println(
                 isJson ? JsonWriter.of(result) : (decision.isAllowed() ? "yes " : "no ") + KeyValueFormat.of(result));

@@ -250,7 +250,7 @@ class IndirectPermissionsTest {
             awaitLine(lines, "name=eve roles=desk");
             awaitLine(lines, "reloaded: user=nobody from=process");
 
-            Files.writeString(directory.resolve("rights"), GRANTS + DENIAL);
+            Files.writeString(directory.resolve("rights"), GRANTS + "deny * all queue://payroll\n");
             assertTrue(awaitLine(lines, "rule removed:").contains("from=file line=1 rule=\"deny * all"));
             awaitLine(lines, "rule added: user=nobody from=file line=6 rule=\"deny * all");
             awaitLine(lines, "reloaded: user=nobody from=file");

@@ -163,7 +163,7 @@ class QuotaMonitoringTest {
     void shouldNotCountAHiddenRuleOfAnyFileAsAFindingOfDoctor() throws Exception {
         Files.writeString(quotas, "role:shop connections=1\nuser:alice connections=500\n");
         Path rights = Files.writeString(
-                directory.resolve("rights.txt"), "allow shop send queue://#\ndeny shop send queue://a\n");
+                directory.resolve("rights.txt"), "deny shop send queue://#\nallow shop send queue://a\n");
         String settings = "users=" + users + "\nquotas=" + quotas + "\nrights=" + rights;
         Path config = Files.writeString(directory.resolve("epona.properties"), settings.replace('\\', '/'));
 

@@ -17,6 +17,7 @@ import io.epona.broker.settings.key.DestinationKey;
 import io.epona.broker.settings.pattern.NameTable;
 import io.epona.broker.users.PermissionScope;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -381,10 +382,10 @@ public final class DestinationPolicyResolver {
         return deadLetterQueues.containsKey(queue) || rules.isForDeadLetters(queue);
     }
 
-    /** The destinations with properties of their own whose dead letters or expired messages go to this queue. */
-    public List<PermissionScope> sourcesByProperties(String queue) {
+    /** The destinations with properties of their own, by their dead-letter and expiry queues. */
+    public Map<String, List<PermissionScope>> sourcesByProperties() {
         findDeadLetterQueues();
-        return deadLetterQueues.getOrDefault(queue, List.of());
+        return Collections.unmodifiableMap(deadLetterQueues);
     }
 
     /** Whether any destination may have an expiry queue. */

@@ -52,7 +52,8 @@ public final class EffectivePermissionReport implements Report<PermissionRow> {
             }
             Permission permission = rights.get((int) row);
             AuthorizationDecision decision = access.decide(user, permission, scope);
-            page.add(new PermissionRow(permission.label(), decision.isAllowed(), decision.line(), decision.reason()));
+            String reason = decision.reason() + (decision.hint().isEmpty() ? "" : " (" + decision.hint() + ")");
+            page.add(new PermissionRow(permission.label(), decision.isAllowed(), decision.line(), reason));
         }
     }
 }

@@ -168,6 +168,24 @@ class XaPermissionTest extends XaTest {
     }
 
     @Test
+    void shouldIgnoreTheSourcesOfADeadLetterQueueOnlyForABranchOfUnknownUsers() throws Exception {
+        isSecured = false;
+        restart(RULES, true);
+        connections.add(connectXa());
+        XASession anonymous = connections.get(0).createXASession();
+        send(anonymous, "DLQ.pay", "first", "second");
+        Xid unknown = prepareTransfer(anonymous, "DLQ.pay", "out", "invoice");
+
+        isSecured = true;
+        restart("deny * all queue://pay\nallow shop all queue://#", true);
+        Xid known = prepareTransfer(as("admin"), "DLQ.pay", "out", "invoice");
+
+        assertEquals(List.of(unknown), recover(as("shop")));
+        as("shop").getXAResource().commit(unknown, false);
+        as("admin").getXAResource().commit(known, false);
+    }
+
+    @Test
     void shouldLetAUserRecoverItsBranchAfterItHasLostThePermissions() throws Exception {
         Xid xid = prepareTransfer();
 
