@@ -27,7 +27,10 @@ final class DeadLetterPermissionCheck {
     private final Permission permission;
 
     /** Whether the user has the permission on a source. One that is being decided counts as open, to end a cycle. */
-    private final Map<PermissionScope, Boolean> isOpen = new HashMap<>();
+    private final Map<Source, Boolean> isOpen = new HashMap<>();
+
+    /** @param isPattern false for one queue, even if its name has wildcard characters */
+    private record Source(PermissionScope scope, boolean isPattern) {}
 
     DeadLetterPermissionCheck(
             PermissionRules rules, DeadLetterSources sources, Set<String> roles, Permission permission) {
@@ -38,12 +41,11 @@ final class DeadLetterPermissionCheck {
     }
 
     AuthorizationDecision decide(PermissionScope queue) {
-        return decide(queue, 0);
+        return decide(queue, false, 0);
     }
 
-    /** @param depth 0 for the queue that the user asks for, whose name is never a pattern */
-    private AuthorizationDecision decide(PermissionScope queue, int depth) {
-        boolean isPattern = depth > 0 && NamePattern.isPattern(queue.name());
+    /** @param depth 0 for the queue that the user asks for */
+    private AuthorizationDecision decide(PermissionScope queue, boolean isPattern, int depth) {
         List<PermissionScope> candidates = isPattern ? sources.ofAll(queue.name()) : sources.of(queue.name());
         AuthorizationDecision refusal = PermissionRules.NO_RULE;
         for (PermissionRule rule : rules.candidatesFor(queue)) {
@@ -53,7 +55,7 @@ final class DeadLetterPermissionCheck {
                 return new AuthorizationDecision(false, rule.line(), rule.text(), refusal.hint());
             }
             Optional<PermissionScope> closed = candidates.stream()
-                    .filter(source -> !names(rule, queue, source) && !isOpen(source, depth + 1))
+                    .filter(source -> !names(rule, queue, source) && !isOpen(sourceOf(queue, isPattern, source), depth + 1))
                     .findFirst();
             if (closed.isEmpty()) {
                 return rule.decision();
@@ -61,6 +63,12 @@ final class DeadLetterPermissionCheck {
             refusal = new AuthorizationDecision(false, rule.line(), rule.text(), hint(rule, closed.get()));
         }
         return refusal;
+    }
+
+    /** The queue {@code DLQ.a.#} is named after the queue {@code a.#}, and not after all queues that match that. */
+    private Source sourceOf(PermissionScope queue, boolean isPattern, PermissionScope source) {
+        boolean isOneQueue = !isPattern && sources.isNamedAfter(queue.name(), source.name());
+        return new Source(source, !isOneQueue && NamePattern.isPattern(source.name()));
     }
 
     private static String hint(PermissionRule rule, PermissionScope source) {
@@ -87,7 +95,7 @@ final class DeadLetterPermissionCheck {
         return !Collections.disjoint(added, List.of(Wildcards.words(pattern.text())));
     }
 
-    private boolean isOpen(PermissionScope source, int depth) {
+    private boolean isOpen(Source source, int depth) {
         Boolean known = isOpen.putIfAbsent(source, true);
         if (known != null) {
             return known;
@@ -97,13 +105,14 @@ final class DeadLetterPermissionCheck {
         return isPermitted;
     }
 
-    private boolean isPermitted(PermissionScope source, int depth) {
+    private boolean isPermitted(Source candidate, int depth) {
+        PermissionScope source = candidate.scope();
         if (source.isTemporary()) {
             // No rule opens the replies of others. Whoever moves shards must be able to take their dead letters along.
             return rules.decide(roles, Permission.ADMINISTER, PermissionScope.BROKER)
                     .isAllowed();
         } else if (source.kind() == PermissionScope.Kind.QUEUE) {
-            return decide(source, depth).isAllowed();
+            return decide(source, candidate.isPattern(), depth).isAllowed();
         }
         Permission onTopic = permission == Permission.BROWSE ? Permission.RECEIVE : permission;
         // Most sources are queues, and a topic of the same name that probably never existed must not close theirs.

@@ -120,8 +120,12 @@ public final class DeadLetterSources {
 
     /** Whether a queue is named after the temporary destinations, as {@code DLQ.temporary} is. */
     boolean isOnlyForTemporaries(String queue) {
-        return templates.stream()
-                .anyMatch(template -> QueueTemplates.TEMPORARY.equals(QueueTemplates.sourceOf(template, queue)));
+        return isNamedAfter(queue, QueueTemplates.TEMPORARY);
+    }
+
+    /** Whether a template makes a queue's name of a source's. */
+    boolean isNamedAfter(String queue, String source) {
+        return templates.stream().anyMatch(template -> source.equals(QueueTemplates.sourceOf(template, queue)));
     }
 
     boolean exists(PermissionScope topic) {

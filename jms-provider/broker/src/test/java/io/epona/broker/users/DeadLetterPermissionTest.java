@@ -55,6 +55,8 @@ class DeadLetterPermissionTest {
                     false | DLQ.pay.may      | allow hr all topic://pay.#; allow * all queue://#
                     true  | DLQ.pay.may      | allow backup all broker; allow backup receive topic://#; allow * all queue://#
                     false | DLQ.*.may        | deny * all topic://pay.may; allow * all queue://# topic://#
+                    true  | DLQ.#            | deny * all queue://pay.#; allow * all queue://# topic://#
+                    false | DLQ.pay.#        | deny * all queue://pay.#; allow * all queue://# topic://#
                     false | pay.may.expired  | deny * all queue://pay.may; allow * all queue://pay.#
                     true  | pay.may.expired  | deny * all queue://pay.may; allow * all queue://#.expired
                     false | dead             | deny * all queue://staff.pay; allow * all queue://# topic://#
