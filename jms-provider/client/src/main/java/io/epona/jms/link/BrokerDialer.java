@@ -264,8 +264,8 @@ final class BrokerDialer {
     }
 
     /**
-     * Stays with the current attempt, which sends its secret now. The broker's silence may be the delay of a rejection,
-     * and each further address would count as another failed login.
+     * Stays with the current attempt, which sends its secret next. The broker's silence may be the delay of a
+     * rejection, and each further address would count as another failed login.
      *
      * @param mayRepeat whether the other addresses are tried if no verdict arrives
      */

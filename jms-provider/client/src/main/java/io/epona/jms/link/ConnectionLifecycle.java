@@ -86,7 +86,6 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         identity = ConnectionIdentity.of(uri, random);
         initialBackoff = new ReconnectBackoff(random);
         login = new LoginMethod(target, lease);
-        attempts = new LoginAttempts(target, login, lease.loop());
         site = new SiteTracker(lease.epochs(), target.entryAddress(), shards, this::leaveSite);
         cutTokens = lease.cutTokens();
         this.memory = target.memory();
@@ -99,6 +98,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         this.listener = listener;
         router = new InboundFrameRouter(routingTable, permits, shards, lease, writer, this::checkResumed, this::onMap);
         dialer = new BrokerDialer(uri, lease, this::onConnected, this::dropUnwelcomed, this::onRoundFailed);
+        attempts = new LoginAttempts(target, login, loop, dialer);
         reconnects = new ReconnectScheduler(uri, loop, new ReconnectBackoff(random), dialer, this::onResumeTimeout);
         heartbeats = new Heartbeats(loop, writer, site);
         closer = new LinkCloser(loop, uri.option(UriOption.CONNECT_TIMEOUT_MS));
@@ -197,8 +197,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         reader = connected;
         Runnable onAuthenticated = () -> {
             if (reader == connected) {
-                attempts.end();
-                dialer.onVerdict();
+                attempts.onAccepted();
                 onReachable();
             }
         };
@@ -210,17 +209,10 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         return connected;
     }
 
-    private boolean admit(FrameReader from, String secret) {
-        if (from != reader || !dialer.isLinkCurrent()) {
-            return false;
+    private void admit(FrameReader from, String secret, Runnable send) {
+        if (from == reader && dialer.isLinkCurrent()) {
+            attempts.begin(secret, state == ConnectionState.LOST, send, from::end);
         }
-        ErrorCodeAndText rejection = attempts.begin(secret, state == ConnectionState.LOST);
-        if (rejection == null) {
-            dialer.awaitVerdict(state == ConnectionState.LOST);
-        } else {
-            from.end(rejection);
-        }
-        return rejection == null;
     }
 
     /** The broker has accepted the link and authenticated the user, if there is one. */
@@ -240,7 +232,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
             moveTo(ConnectionState.GREETING);
         }
         expectsShard = !isResumed && memory.hasShards();
-        reader.writeNow(ConnectionFrameEncoder.hello(identity, isResumed, uri.option(UriOption.HEARTBEAT_MS), shards));
+        reader.sendHello(ConnectionFrameEncoder.hello(identity, isResumed, uri.option(UriOption.HEARTBEAT_MS), shards));
     }
 
     @Override
@@ -423,6 +415,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
             moveTo(ConnectionState.NEW);
             fail(waiting, login.withAdvice(reason));
         } else {
+            attempts.end();
             moveBackToDialing();
             dialer.fail(reason);
         }
@@ -579,6 +572,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     }
 
     private void endReader(Consumer<FrameReader> how) {
+        attempts.end();
         site.close();
         heartbeats.stop();
         if (reader != null) {

@@ -82,14 +82,16 @@ final class DirectoryHandshake implements LoginHandshake {
         }
     }
 
-    /** A token can be longer than a handshake frame, so the secret travels in parts. An empty one ends it. */
     private void send(FrameReader reader, String secret) {
         if (secret.length() > DirectoryLoginRequest.MAX_SECRET_LENGTH) {
             reader.end(failure("password or token too long: limit=" + DirectoryLoginRequest.MAX_SECRET_LENGTH));
-            return;
-        } else if (!gate.admit(reader, secret)) {
-            return;
+        } else {
+            gate.admit(reader, secret, () -> write(reader, secret));
         }
+    }
+
+    /** A token can be longer than a handshake frame, so the secret travels in parts. An empty one ends it. */
+    private static void write(FrameReader reader, String secret) {
         int start = 0;
         while (start < secret.length()) {
             int end = Math.min(secret.length(), start + PART_LENGTH);

@@ -47,6 +47,9 @@ final class FrameReader implements FrameListener, FragmentedFrame.Listener {
     static final ErrorCodeAndText LOST =
             new ErrorCodeAndText(ErrorCode.CONNECT_FAILED, "connection closed by the network");
 
+    /** Precedes the reason that a broker has given. */
+    static final String CLOSED_BY_BROKER = "broker closed the connection: reason=";
+
     /** The remedy for a wrong address. */
     static final String PORT_ADVICE =
             "check the URI's host and port (the default port is " + Protocol.DEFAULT_PORT + ")";
@@ -63,6 +66,7 @@ final class FrameReader implements FrameListener, FragmentedFrame.Listener {
     /** Whether a frame of Epona's schema has arrived. */
     private boolean hasReceivedEponaFrame;
 
+    private boolean hasSentHello;
     private boolean isWelcomed;
     /** The negotiated protocol version; 0 before the welcome. */
     private int brokerVersion;
@@ -104,6 +108,11 @@ final class FrameReader implements FrameListener, FragmentedFrame.Listener {
         writeNow(begun.begin());
     }
 
+    void sendHello(OutgoingFrame hello) {
+        hasSentHello = true;
+        writeNow(hello);
+    }
+
     /** Writes a frame directly, bypassing the connection's writer, which is attached only after the handshake. */
     void writeNow(OutgoingFrame frame) {
         if (!scope.hasFailed()) {
@@ -136,12 +145,16 @@ final class FrameReader implements FrameListener, FragmentedFrame.Listener {
         end(failure);
     }
 
-    /** Closes the link, and sends the reason to a broker that will not take it for a graceful close. */
+    /**
+     * Closes the link, and sends the reason to a broker that will not take it for a graceful close. Before the hello,
+     * that frame would be a protocol violation.
+     */
     void end(ErrorCodeAndText failure) {
         reason = failure;
-        if (brokerVersion >= Protocol.RESUMABLE_DISCONNECT_VERSION
+        boolean isUnderstood = brokerVersion >= Protocol.RESUMABLE_DISCONNECT_VERSION
                 || failure.code() == ErrorCode.DAMAGED_IN_TRANSIT
-                || ConnectionEnding.of(failure.code()) != ConnectionEnding.RESUMABLE) {
+                || ConnectionEnding.of(failure.code()) != ConnectionEnding.RESUMABLE;
+        if (hasSentHello && isUnderstood) {
             writeNow(ConnectionFrameEncoder.disconnect(failure.code(), failure.text()));
         }
         close();
@@ -263,7 +276,7 @@ final class FrameReader implements FrameListener, FragmentedFrame.Listener {
     private void onDisconnect(DisconnectDecoder disconnect) {
         int code = disconnect.code();
         ErrorCode known = code == 0 ? ErrorCode.BROKER_CLOSING : ErrorCode.of(code);
-        reason = new ErrorCodeAndText(known, "broker closed the connection: reason=" + disconnect.reason());
+        reason = new ErrorCodeAndText(known, CLOSED_BY_BROKER + disconnect.reason());
         close();
     }
 

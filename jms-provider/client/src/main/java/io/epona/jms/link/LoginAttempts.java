@@ -3,6 +3,11 @@ package io.epona.jms.link;
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.loop.ClientLoop;
+import io.epona.protocol.loop.EventLoops;
+import io.epona.shaded.io.netty.util.concurrent.ScheduledFuture;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Follows each login of one connection from the sending of its secret to the broker's verdict, and shares the outcome
@@ -13,6 +18,7 @@ final class LoginAttempts {
     private final Credentials credentials;
     private final LoginMethod method;
     private final ClientLoop loop;
+    private final BrokerDialer dialer;
 
     /** The start of a login's text. The shards of a deployment have the same users, and so share it. */
     private final String account;
@@ -20,9 +26,16 @@ final class LoginAttempts {
     /** The login that awaits its verdict; usually null. */
     private String pending;
 
+    /** The outcome of the pending login, for which other connections may wait. */
+    private CompletableFuture<Boolean> isAccepted = new CompletableFuture<>();
+
+    /** Ends the wait for another connection's verdict; usually null. */
+    private ScheduledFuture<?> waitTimer;
+
     private boolean isReconnect;
 
-    LoginAttempts(BrokerUriAndCredentials target, LoginMethod method, ClientLoop loop) {
+    LoginAttempts(BrokerUriAndCredentials target, LoginMethod method, ClientLoop loop, BrokerDialer dialer) {
+        this.dialer = dialer;
         this.method = method;
         this.loop = loop;
         rejections = target.rejections();
@@ -38,18 +51,52 @@ final class LoginAttempts {
                 : rejections.find(account + credentials.password(), false, loop.nowNs());
     }
 
-    /** Returns the error if the secret must not be sent; otherwise null, and the login is pending. */
-    ErrorCodeAndText begin(String secret, boolean isOfReconnect) {
-        String login = account + secret;
-        ErrorCodeAndText known = rejections.find(login, isOfReconnect, loop.nowNs());
-        if (known == null) {
-            pending = login;
-            isReconnect = isOfReconnect;
-            if (!isReconnect) {
-                rejections.onAttempt(login, loop.nowNs());
-            }
+    /**
+     * Sends the secret, unless the login has just been rejected. A new connection first waits for the verdict on the
+     * same login of another one, for at most {@link RejectedLogins#TRIAL_NS}.
+     */
+    void begin(String secret, boolean isOfReconnect, Runnable send, Consumer<ErrorCodeAndText> reject) {
+        isReconnect = isOfReconnect;
+        dialer.awaitVerdict(isReconnect);
+        proceed(account + secret, loop.nowNs() + RejectedLogins.TRIAL_NS, send, reject);
+    }
+
+    private void proceed(String login, long deadlineNs, Runnable send, Consumer<ErrorCodeAndText> reject) {
+        stopWaiting();
+        long nowNs = loop.nowNs();
+        ErrorCodeAndText known = rejections.find(login, isReconnect, nowNs);
+        if (known != null) {
+            reject.accept(known);
+            return;
         }
-        return known;
+        isAccepted = new CompletableFuture<>();
+        RejectedLogins.Trial other = isReconnect ? null : rejections.beginTrial(login, isAccepted, nowNs);
+        if (other == null || nowNs - deadlineNs >= 0) {
+            pending = login;
+            dialer.awaitVerdict(isReconnect);
+            send.run();
+        } else {
+            long waitNs = Math.min(deadlineNs - nowNs, other.dueNs() - nowNs);
+            await(other, waitNs, () -> proceed(login, deadlineNs, send, reject));
+        }
+    }
+
+    private void await(RejectedLogins.Trial other, long waitNs, Runnable then) {
+        ScheduledFuture<?> timer = loop.schedule(then, waitNs, TimeUnit.NANOSECONDS);
+        waitTimer = timer;
+        other.isAccepted()
+                .thenRun(() -> EventLoops.execute(loop, () -> {
+                    if (waitTimer == timer) {
+                        then.run();
+                    }
+                }));
+    }
+
+    private void stopWaiting() {
+        if (waitTimer != null) {
+            waitTimer.cancel(false);
+            waitTimer = null;
+        }
     }
 
     /**
@@ -68,11 +115,22 @@ final class LoginAttempts {
         end();
     }
 
-    /** Ends the pending login, if any, which was accepted or has got no verdict. */
+    void onAccepted() {
+        end(true);
+        dialer.onVerdict();
+    }
+
+    /** Ends the pending or waiting login, if any, which has got no verdict. */
     void end() {
+        end(false);
+    }
+
+    private void end(boolean hasSucceeded) {
+        stopWaiting();
         if (pending != null && !isReconnect) {
             rejections.forget(pending);
         }
         pending = null;
+        isAccepted.complete(hasSucceeded);
     }
 }

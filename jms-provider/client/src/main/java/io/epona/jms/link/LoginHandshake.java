@@ -7,8 +7,8 @@ interface LoginHandshake {
     /** Is asked just before the secret, or the proof of it, is sent. */
     @FunctionalInterface
     interface Gate {
-        /** Returns whether it may be sent. Otherwise the link is closed, or has been given up. */
-        boolean admit(FrameReader reader, String secret);
+        /** Runs {@code send} now or later, unless the link is closed or has been given up. */
+        void admit(FrameReader reader, String secret, Runnable send);
     }
 
     /** Returns the first frame of the link. */

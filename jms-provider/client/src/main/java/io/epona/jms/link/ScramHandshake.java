@@ -45,11 +45,7 @@ final class ScramHandshake implements LoginHandshake {
     private void respond(FrameReader reader, String challenge) {
         try {
             OutgoingFrame proof = ConnectionFrameEncoder.proof(client.proof(challenge, credentials::keys));
-            EventLoops.execute(loop, () -> {
-                if (gate.admit(reader, credentials.password())) {
-                    reader.writeNow(proof);
-                }
-            });
+            EventLoops.execute(loop, () -> gate.admit(reader, credentials.password(), () -> reader.writeNow(proof)));
         } catch (ScramException e) {
             EventLoops.execute(loop, () -> reader.end(rejection(e)));
         }

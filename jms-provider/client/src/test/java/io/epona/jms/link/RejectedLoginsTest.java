@@ -2,11 +2,16 @@ package io.epona.jms.link;
 
 import static io.epona.jms.link.RejectedLogins.LIMIT;
 import static io.epona.jms.link.RejectedLogins.PERIOD_NS;
+import static io.epona.jms.link.RejectedLogins.RETRIAL_NS;
+import static io.epona.jms.link.RejectedLogins.TRIAL_NS;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.protocol.ErrorCode;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class RejectedLoginsTest {
@@ -24,23 +29,53 @@ class RejectedLoginsTest {
     }
 
     @Test
-    void shouldRepeatItWhileOneLoginAsksAgain() {
+    void shouldRepeatItOnceATrialIsOverdue() {
+        CompletableFuture<Boolean> isAccepted = new CompletableFuture<>();
         rejections.add("a", WRONG, false, 0);
 
-        rejections.onAttempt("a", PERIOD_NS);
+        assertNull(rejections.beginTrial("a", isAccepted, PERIOD_NS));
 
-        assertNotNull(rejections.find("a", false, PERIOD_NS + 1));
-        rejections.forget("a");
-        assertNull(rejections.find("a", false, PERIOD_NS + 1));
+        assertNull(rejections.find("a", false, PERIOD_NS + RETRIAL_NS - 1));
+        assertNotNull(rejections.find("a", false, PERIOD_NS + RETRIAL_NS));
+        assertNull(rejections.find("a", true, PERIOD_NS + RETRIAL_NS));
+        isAccepted.complete(true);
+        assertNull(rejections.find("a", false, PERIOD_NS + RETRIAL_NS));
     }
 
     @Test
     void shouldNotReviveAnOldRejection() {
         rejections.add("a", WRONG, false, 0);
 
-        rejections.onAttempt("a", 2 * PERIOD_NS);
+        rejections.beginTrial("a", new CompletableFuture<>(), 2 * PERIOD_NS);
 
-        assertNull(rejections.find("a", false, 2 * PERIOD_NS));
+        assertNull(rejections.find("a", false, 2 * PERIOD_NS + RETRIAL_NS));
+    }
+
+    private boolean mustWait(long nowNs) {
+        return rejections.beginTrial("a", new CompletableFuture<>(), nowNs) != null;
+    }
+
+    @Test
+    void shouldWaitForATrialOnlyForAWhile() {
+        assertFalse(mustWait(0));
+        assertTrue(mustWait(TRIAL_NS - 1));
+        assertFalse(mustWait(TRIAL_NS));
+    }
+
+    @Test
+    void shouldLetAllGoAfterAnAcceptedTrial() {
+        rejections.beginTrial("a", CompletableFuture.completedFuture(true), 0);
+
+        assertFalse(mustWait(1));
+        assertFalse(mustWait(1));
+    }
+
+    @Test
+    void shouldLetOneGoAfterATrialWithoutAVerdict() {
+        rejections.beginTrial("a", CompletableFuture.completedFuture(false), 0);
+
+        assertFalse(mustWait(1));
+        assertTrue(mustWait(1));
     }
 
     @Test
