@@ -315,6 +315,8 @@
         <field name="settledTo" id="16" type="int64" sinceVersion="28" />
         <!-- 1: the client expects to close it after one message, and to open another -->
         <field name="shortLived" id="30" type="uint8" sinceVersion="28" />
+        <!-- 1: it is closed, and a resume opens it only to claim its deliveries -->
+        <field name="closed" id="31" type="uint8" sinceVersion="31" />
         <group name="held" id="7" dimensionType="groupSizeEncoding">
             <field name="deliveryId" id="1" type="int64" />
             <field name="messageNumber" id="2" type="int64" />

@@ -227,6 +227,7 @@ final class FuzzFrames {
                 .destinationKind(kind)
                 .nextDeliveryId(values.near(isResumed ? lastDelivery + 1 : 1))
                 .shortLived((short) values.random().nextInt(2))
+                .closed((short) (values.oneIn(4) ? 1 : 0))
                 .recallable((short) values.random().nextInt(2))
                 .settledTo(values.near(lastDelivery))
                 .heldMore(values.oneIn(20) ? values.number(3) : 0);

@@ -190,6 +190,7 @@ public final class WireClient implements AutoCloseable {
                 .destinationKind(source.kind())
                 .nextDeliveryId(nextDeliveryId)
                 .shortLived((short) 0)
+                .closed((short) 0)
                 .recallable((short) (isRecallable ? 1 : 0))
                 .settledTo(0)
                 .heldMore(heldMore)

@@ -72,6 +72,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
 
     private int generation;
     private boolean isClosed;
+    private boolean isClaimOnly;
 
     /** The generation of the socket that had no memory for the next message; -1 for none. */
     private int refusedGeneration = -1;
@@ -355,7 +356,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     }
 
     void activate() {
-        if (!isClosed) {
+        if (!isClosed && !isClaimOnly) {
             consumer.activate();
         }
     }
@@ -470,6 +471,15 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
      */
     boolean isLoaded() {
         return isLoaded;
+    }
+
+    /** Whether a resume has reopened it for a closed consumer's deliveries. It gets no others, and is in no quota. */
+    boolean isClaimOnly() {
+        return isClaimOnly;
+    }
+
+    void setClaimOnly(boolean isClaimOnly) {
+        this.isClaimOnly = isClaimOnly;
     }
 
     boolean isClosed() {

@@ -161,14 +161,20 @@ public final class ConsumerRegistry {
     /** Adds a new consumer and, for a durable queue, journals that the connection may hold its messages. */
     void add(BrokerConsumer consumer, boolean isResumed) {
         register(consumer);
-        openCount++;
-        connection.quotas().add(Quota.CONSUMERS, 1);
+        countOpen(consumer, 1);
         MessageQueue queue = consumer.queue();
         if (queue.isDurable()) {
             consumersByQueue.incrementAndGet(queue.number());
             consumedQueues.attach(queue, isResumed);
         } else if (consumer.isSharing()) {
             sharedNonDurable().add(queue);
+        }
+    }
+
+    private void countOpen(BrokerConsumer consumer, int change) {
+        if (!consumer.isClaimOnly()) {
+            openCount += change;
+            connection.quotas().add(Quota.CONSUMERS, change);
         }
     }
 
@@ -216,8 +222,7 @@ public final class ConsumerRegistry {
     public void close(BrokerConsumer consumer, long deliveredTo) {
         if (!consumer.isClosed()) {
             consumer.close(deliveredTo);
-            openCount--;
-            connection.quotas().add(Quota.CONSUMERS, -1);
+            countOpen(consumer, -1);
             if (consumer.queue().isDurable()) {
                 consumersByQueue.decrementAndGet(consumer.queue().number());
             }
@@ -336,6 +341,9 @@ public final class ConsumerRegistry {
             } else {
                 consumer.claims().onResumeComplete();
                 consumedQueues.attachAfterResume(consumer.queue());
+                if (consumer.isClaimOnly() && !consumer.isClosed()) {
+                    close(consumer, Long.MAX_VALUE);
+                }
             }
         }
     }

@@ -65,6 +65,7 @@ public final class ConsumerRequestHandler {
      * A request to open a consumer.
      *
      * @param isInUse whether it is resumed, and the application had it before the reconnect
+     * @param isClosed whether it is in use only because its deliveries are unsettled
      * @param heldMore how many more unacknowledged deliveries the client lists in subsequent frames
      * @param settledTo the highest of them for which it may have requested a rollback; negative if it does not say
      */
@@ -76,6 +77,7 @@ public final class ConsumerRequestHandler {
             DispatchOptions options,
             boolean isResumed,
             boolean isInUse,
+            boolean isClosed,
             long nextDeliveryId,
             long heldMore,
             long settledTo,
@@ -309,7 +311,8 @@ public final class ConsumerRequestHandler {
 
     private BrokerConsumer add(BrokerConnection connection, BrokerSession session, OpenRequest request)
             throws RequestRejectedException {
-        connection.quotas().check(Quota.CONSUMERS, 1, request.isInUse());
+        boolean isClaimOnly = request.isClosed() && connection.isResuming();
+        connection.quotas().check(Quota.CONSUMERS, isClaimOnly ? 0 : 1, request.isInUse());
         // A resume also reopens the closed consumers that hold messages. The heap budget bounds it.
         if (!(request.isInUse() && connection.isResuming())) {
             connection.consumers().checkCount(session);
@@ -318,6 +321,7 @@ public final class ConsumerRequestHandler {
         destinations.configureDispatch(source.queue());
         BrokerConsumer consumer =
                 factory.create(connection, session, request.consumer(), source, connections.predecessors());
+        consumer.setClaimOnly(isClaimOnly);
         connection.consumers().add(consumer, request.isResumed());
         return consumer;
     }

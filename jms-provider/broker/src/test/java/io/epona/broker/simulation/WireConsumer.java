@@ -86,6 +86,7 @@ final class WireConsumer {
                 .destinationKind(WireMessages.kind(spec.destination()))
                 .nextDeliveryId(nextDeliveryId)
                 .shortLived((short) (id % 3 == 0 ? 1 : 0))
+                .closed((short) 0)
                 .recallable((short) 0)
                 .settledTo(0)
                 .heldMore(moreCount)

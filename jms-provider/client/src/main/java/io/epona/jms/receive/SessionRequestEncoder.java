@@ -106,6 +106,7 @@ public final class SessionRequestEncoder {
                     .settledTo(settledTo)
                     .shortLived((short) (consumer.isShortLived() ? 1 : 0))
                     .unconfirmed((short) (consumer.state() == ClientConsumer.State.OPENING ? 1 : 0))
+                    .closed((short) (consumer.state() == ClientConsumer.State.CLOSED ? 1 : 0))
                     .priority(uri.option(UriOption.CONSUMER_PRIORITY))
                     .from(consumer.startPosition().position());
             open.flags()

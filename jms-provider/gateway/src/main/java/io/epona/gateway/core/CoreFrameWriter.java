@@ -245,6 +245,7 @@ final class CoreFrameWriter {
                 .heldMore(0)
                 .unconfirmed((short) 1)
                 .shortLived((short) 0)
+                .closed((short) 0)
                 .recallable(flag(false))
                 .settledTo(0)
                 .priority(OpenConsumerEncoder.priorityNullValue())

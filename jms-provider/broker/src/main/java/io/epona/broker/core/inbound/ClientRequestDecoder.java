@@ -301,6 +301,7 @@ public final class ClientRequestDecoder {
                     manner,
                     isResumed,
                     isInUse,
+                    isInUse && frame.closed() == 1,
                     nextDeliveryId,
                     more,
                     frame.settledTo(),
