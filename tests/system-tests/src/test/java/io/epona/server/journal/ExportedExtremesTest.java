@@ -122,8 +122,13 @@ class ExportedExtremesTest {
         return message;
     }
 
+    /** The odd name looks like one with another broker's options. */
+    private static JMSContext literalContext(EponaBroker broker) {
+        return new EponaConnectionFactory(broker.uri() + "?foreignSyntax=allow").createContext();
+    }
+
     private void assertHasOddMessage(EponaBroker broker) throws JMSException {
-        try (JMSContext context = new EponaConnectionFactory(broker.uri()).createContext()) {
+        try (JMSContext context = literalContext(broker)) {
             Message expected = oddMessage(context);
             Message found = receive(context, ODD_NAME);
 
@@ -141,7 +146,7 @@ class ExportedExtremesTest {
         String longest = "\u00E9".repeat(Protocol.MAX_NAME_LENGTH / 2);
         try (EponaBroker broker = start("source");
                 EponaAdmin admin = EponaAdmin.connect(broker.uri());
-                JMSContext context = new EponaConnectionFactory(broker.uri()).createContext()) {
+                JMSContext context = literalContext(broker)) {
             context.setClientID(longest);
             context.createDurableConsumer(context.createTopic(longest), ODD_NAME, "a <> '\n\u0000'", false)
                     .close();
