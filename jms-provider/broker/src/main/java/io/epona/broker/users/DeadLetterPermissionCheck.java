@@ -55,7 +55,8 @@ final class DeadLetterPermissionCheck {
                 return new AuthorizationDecision(false, rule.line(), rule.text(), refusal.hint());
             }
             Optional<PermissionScope> closed = candidates.stream()
-                    .filter(source -> !names(rule, queue, source) && !isOpen(sourceOf(queue, isPattern, source), depth + 1))
+                    .filter(source ->
+                            !names(rule, queue, source) && !isOpen(sourceOf(queue, isPattern, source), depth + 1))
                     .findFirst();
             if (closed.isEmpty()) {
                 return rule.decision();
