@@ -1,8 +1,10 @@
 package io.epona.system.model;
 
 import io.epona.jms.destination.EponaDestination;
+import io.epona.protocol.message.DuplicateIdProperties;
 import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
+import io.epona.testing.driver.ModelMessageProperties;
 import io.epona.testing.driver.ObservedDelivery;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.DeliveryMode;
@@ -58,6 +60,10 @@ final class JmsMessages {
         for (Map.Entry<String, String> property :
                 message.properties().properties().entrySet()) {
             sent.setStringProperty(property.getKey(), property.getValue());
+        }
+        if (sent.propertyExists(ModelMessageProperties.DUPLICATE_ID)) {
+            // This thread also consumes, so the client would take the repeat of an unacknowledged id for a return.
+            sent.setStringProperty(DuplicateIdProperties.TRAIL, "");
         }
         try (MessageProducer producer = session.createProducer(null)) {
             producer.setDeliveryDelay(untilMs(message.deliveryTimeMs(), nowMs));
