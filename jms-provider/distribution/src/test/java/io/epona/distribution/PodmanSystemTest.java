@@ -61,6 +61,8 @@ class PodmanSystemTest {
     @Follows("containers.md#Image")
     void shouldKeepItsMessagesInTheVolume() throws Exception {
         host.run(manual.block("Image", 1));
+        host.await("podman healthcheck run epona");
+        host.run(manual.block("Image", 2));
         epona("send queue://orders --count 3", "epona://127.0.0.1");
 
         assertEquals(List.of("epona", "0"), host.run("podman stop epona; podman wait epona"), "graceful shutdown");
