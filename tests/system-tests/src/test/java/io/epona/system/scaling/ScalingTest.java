@@ -8,6 +8,7 @@ import io.epona.demo.ConditionPoller;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.system.proxy.FrameProxy;
 import io.epona.testing.Extended;
+import io.epona.testing.Full;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSContext;
 import java.io.Closeable;
@@ -112,6 +113,7 @@ class ScalingTest {
     }
 
     @Test
+    @Full
     void shouldOpenAConsumerWithoutVisitingTheDisconnectedClients() throws Exception {
         compare(measureOpenings(N), measureOpenings(FACTOR * N));
     }

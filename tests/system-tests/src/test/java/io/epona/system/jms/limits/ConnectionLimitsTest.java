@@ -13,6 +13,7 @@ import io.epona.jms.destination.EponaQueue;
 import io.epona.protocol.Durability;
 import io.epona.system.jms.JmsTest;
 import io.epona.testing.Extended;
+import io.epona.testing.Full;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -118,6 +119,7 @@ class ConnectionLimitsTest extends JmsTest {
     }
 
     @Test
+    @Full
     void shouldRefuseTheConsumerThatACommitCouldNotName() throws Exception {
         try (Connection connection = connect()) {
             connection.start();
