@@ -366,19 +366,6 @@
                         <configuration>
                             <systemPropertyVariables>
                                 <epona.soak>true</epona.soak>
-                                <epona.faultMinutes>60</epona.faultMinutes>
-                                <epona.closeMinutes>10</epona.closeMinutes>
-                                <epona.killRounds>1000</epona.killRounds>
-                                <epona.gatewayKills>500</epona.gatewayKills>
-                                <epona.largeKillRounds>500</epona.largeKillRounds>
-                                <epona.largeSteps>50000</epona.largeSteps>
-                                <epona.hugeMessages>1000000</epona.hugeMessages>
-                                <epona.hugeLength>10000</epona.hugeLength>
-                                <epona.hugeHeap>512m</epona.hugeHeap>
-                                <epona.transfer.runs>1000000</epona.transfer.runs>
-                                <epona.matrix.rounds>100</epona.matrix.rounds>
-                                <epona.backlog>10000000</epona.backlog>
-                                <epona.backlogHeap>1g</epona.backlogHeap>
                             </systemPropertyVariables>
                         </configuration>
                     </plugin>

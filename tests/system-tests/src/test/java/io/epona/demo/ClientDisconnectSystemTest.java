@@ -12,6 +12,7 @@ import io.epona.system.jvm.QuickJvm;
 import io.epona.system.proxy.FrameProxy;
 import io.epona.testing.Full;
 import io.epona.testing.Seeds;
+import io.epona.testing.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Full
 class ClientDisconnectSystemTest {
-    private static final int CUTS = Boolean.getBoolean("epona.soak") ? 200 : 10;
+    private static final int CUTS = Soak.IS_ON ? 200 : 10;
     private static final int GRACE_MS = 200;
     private static final int MAX_CUT_MS = 3 * GRACE_MS;
     private static final int CONSUMERS = 3;

@@ -11,6 +11,7 @@ import io.epona.server.cli.EponaCli;
 import io.epona.system.jvm.QuickJvm;
 import io.epona.testing.Extended;
 import io.epona.testing.Seeds;
+import io.epona.testing.Soak;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * delivery guarantees. {@code -Depona.seed=…} repeats the timing, as far as the machine is deterministic.
  */
 class KillSystemTest {
-    private static final int ROUNDS = Integer.getInteger("epona.killRounds", 5);
+    private static final int ROUNDS = Soak.IS_ON ? 1_000 : 5;
     private static final int KILLS_PER_ROUND = 2;
     /** Small enough that the journal constantly rolls, compacts and writes checkpoints. */
     private static final List<String> SMALL_SEGMENTS = List.of("--segment-length", "262144");

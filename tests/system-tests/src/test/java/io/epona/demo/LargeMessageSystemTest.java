@@ -13,6 +13,7 @@ import io.epona.server.cli.CliProcess;
 import io.epona.server.cli.EponaCli;
 import io.epona.system.jvm.QuickJvm;
 import io.epona.testing.Full;
+import io.epona.testing.Soak;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
@@ -49,7 +50,7 @@ class LargeMessageSystemTest {
 
     private static final int CLIENTS = 2;
     private static final int POLL_INTERVAL_MS = 100;
-    private static final int ROUNDS = Boolean.getBoolean("epona.soak") ? 10 : 2;
+    private static final int ROUNDS = Soak.IS_ON ? 10 : 2;
     private static final long TIMEOUT_MS = 120_000;
 
     @TempDir

@@ -16,6 +16,7 @@ import io.epona.testing.Extended;
 import io.epona.testing.Full;
 import io.epona.testing.SeedTests;
 import io.epona.testing.Seeds;
+import io.epona.testing.Soak;
 import io.epona.testing.production.Login;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -165,7 +166,7 @@ class ClientBrokerSimulationTest {
 
     @TestFactory
     Stream<DynamicTest> shouldKeepItsGuaranteesUnderEveryFault() {
-        long minutes = Long.getLong("epona.minutes", Boolean.getBoolean("epona.soak") ? SOAK_MINUTES : 0);
+        long minutes = Long.getLong("epona.minutes", Soak.IS_ON ? SOAK_MINUTES : 0);
         if (minutes > 0) {
             return SeedTests.of(Seeds.freshFor(minutes), this::check);
         }

@@ -23,6 +23,7 @@ import io.epona.server.cli.CliResult;
 import io.epona.server.shell.CliExitCode;
 import io.epona.system.proxy.FrameProxy;
 import io.epona.testing.Full;
+import io.epona.testing.Soak;
 import io.epona.tools.backup.BackupSource.SnapshotLostException;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
@@ -65,7 +66,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Full
 class ShardedBackupTest {
-    private static final int CUTS = Boolean.getBoolean("epona.soak") ? 100 : 4;
+    private static final int CUTS = Soak.IS_ON ? 100 : 4;
     private static final long DEADLINE_NS = TimeUnit.SECONDS.toNanos(90);
 
     @TempDir

@@ -10,6 +10,7 @@ import io.epona.server.cli.CliProcess;
 import io.epona.server.cli.EponaCli;
 import io.epona.server.http.HttpBrokerFixture;
 import io.epona.testing.Full;
+import io.epona.testing.Soak;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** All connections return after a kill, each with its own socket, TLS handshake and login. {@code -Psoak} has 5,000. */
 @Full
 class ReconnectStormSystemTest {
-    private static final int COUNT = Boolean.getBoolean("epona.soak") ? 5_000 : 100;
+    private static final int COUNT = Soak.IS_ON ? 5_000 : 100;
     private static final int THREADS = 8;
     private static final long RECEIVE_TIMEOUT_MS = 30_000;
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.server.shell.CliExitCode;
 import io.epona.testing.Full;
+import io.epona.testing.Soak;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.Connection;
@@ -39,8 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Full
 class BacklogSystemTest {
-    private static final int COUNT = Integer.getInteger("epona.backlog", 250_000);
-    private static final String HEAP = System.getProperty("epona.backlogHeap", "128m");
+    private static final int COUNT = Soak.IS_ON ? 10_000_000 : 250_000;
+    private static final String HEAP = Soak.IS_ON ? "1g" : "128m";
     private static final int BODY_LENGTH = 1024;
     private static final int WINDOW = 1024;
     private static final int FRESH_COUNT = 100_000;

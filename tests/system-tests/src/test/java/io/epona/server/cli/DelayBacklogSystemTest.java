@@ -9,6 +9,7 @@ import io.epona.jms.EponaConnectionFactory;
 import io.epona.server.shell.CliExitCode;
 import io.epona.testing.Full;
 import io.epona.testing.Seeds;
+import io.epona.testing.Soak;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.Connection;
 import jakarta.jms.Message;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Full
 class DelayBacklogSystemTest {
-    private static final int COUNT = Boolean.getBoolean("epona.soak") ? 100_000 : 50_000;
+    private static final int COUNT = Soak.IS_ON ? 100_000 : 50_000;
     private static final String HEAP = "128m";
     private static final int WINDOW = 1024;
     private static final long TIMEOUT_MS = 60_000;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.server.shell.CliExitCode;
 import io.epona.testing.Extended;
+import io.epona.testing.Soak;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -30,9 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Extended
 class HugeTransactionSystemTest {
-    private static final int COUNT = Integer.getInteger("epona.hugeMessages", 20_000);
-    private static final int LENGTH = Integer.getInteger("epona.hugeLength", 5_000);
-    private static final String HEAP = System.getProperty("epona.hugeHeap", "64m");
+    private static final int COUNT = Soak.IS_ON ? 1_000_000 : 20_000;
+    private static final int LENGTH = Soak.IS_ON ? 10_000 : 5_000;
+    private static final String HEAP = Soak.IS_ON ? "512m" : "64m";
     private static final long TIMEOUT_MS = 60_000;
 
     @TempDir

@@ -8,6 +8,7 @@ import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.testing.Full;
 import io.epona.testing.Seeds;
+import io.epona.testing.Soak;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -40,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Full
 class LargeTransactionKillSystemTest {
-    private static final int ROUNDS = Integer.getInteger("epona.largeKillRounds", 3);
+    private static final int ROUNDS = Soak.IS_ON ? 500 : 3;
     private static final int MAX_MESSAGES = 8_000;
     private static final int MAX_LENGTH = 800;
     private static final int MOVED = 6_000;

@@ -13,6 +13,7 @@ import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.console.ConsoleRoutes;
 import io.epona.testing.Extended;
+import io.epona.testing.Soak;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.Queue;
@@ -110,7 +111,7 @@ class ProbePortTest {
 
     /** The liveness probe waits for 10 s, so only {@code -Psoak} tests it. */
     static List<String> probesOfAStuckBroker() {
-        return Boolean.getBoolean("epona.soak") ? PROBES : List.of("/health/member");
+        return Soak.IS_ON ? PROBES : List.of("/health/member");
     }
 
     @ParameterizedTest

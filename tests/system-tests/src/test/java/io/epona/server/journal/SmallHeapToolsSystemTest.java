@@ -8,6 +8,7 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.cli.CliProcess;
 import io.epona.server.cli.CliResult;
 import io.epona.testing.Full;
+import io.epona.testing.Soak;
 import io.epona.testing.production.SmallDisk;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSContext;
@@ -34,8 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Full
 class SmallHeapToolsSystemTest {
-    private static final int COUNT =
-            Integer.getInteger("epona.toolsBacklog", Boolean.getBoolean("epona.soak") ? 10_000_000 : 600_000);
+    private static final int COUNT = Integer.getInteger("epona.toolsBacklog", Soak.IS_ON ? 10_000_000 : 600_000);
     /** In MiB. An entry that is not paged takes 24 bytes or more. */
     private static final int HEAP = 12 + COUNT / 500_000;
 

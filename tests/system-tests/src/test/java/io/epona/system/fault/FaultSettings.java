@@ -1,6 +1,7 @@
 package io.epona.system.fault;
 
 import io.epona.testing.Seeds;
+import io.epona.testing.Soak;
 import java.util.List;
 
 /**
@@ -38,7 +39,7 @@ record FaultSettings(
     private static final int OVERLAP_TIMEOUT_MS = 1_000;
 
     static FaultSettings ofSystem() {
-        long minutes = Long.getLong("epona.minutes", Long.getLong("epona.faultMinutes", 0));
+        long minutes = Long.getLong("epona.minutes", Soak.IS_ON ? 60 : 0);
         String kinds = System.getProperty("epona.kinds", minutes == 0 ? "" : ALL);
         return new FaultSettings(
                 minutes == 0 ? Seeds.fixed(SHORT_SEED) : Seeds.fresh(),

@@ -8,6 +8,7 @@ import io.epona.server.cli.CliProcess;
 import io.epona.system.jvm.QuickJvm;
 import io.epona.testing.Full;
 import io.epona.testing.Seeds;
+import io.epona.testing.Soak;
 import io.epona.testing.production.ProductionConditions;
 import io.epona.testing.production.SmallDisk;
 import java.io.IOException;
@@ -29,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Full
 class GatewayKillSystemTest {
-    private static final int KILLS = Integer.getInteger("epona.gatewayKills", 2);
+    private static final int KILLS = Soak.IS_ON ? 500 : 2;
     private static final int LEADER_KILLS = Math.max(1, KILLS / 2);
     private static final int MAX_LOAD_MS = 200;
     private static final int HEARTBEAT_TIMEOUT_MS = 1_000;

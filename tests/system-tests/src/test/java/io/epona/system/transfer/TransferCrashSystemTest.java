@@ -9,6 +9,7 @@ import io.epona.server.cli.CliProcess;
 import io.epona.testing.Extended;
 import io.epona.testing.SeedTests;
 import io.epona.testing.Seeds;
+import io.epona.testing.Soak;
 import jakarta.jms.Connection;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Moves of a message and a row together, while the broker, the process that moves, or both are killed at random times:
  * afterwards each move is on both sides or on neither.
  *
- * <p>{@code -Depona.seed=N} repeats one trial, {@code -Depona.transfer.runs=N} does so many.
+ * <p>{@code -Depona.seed=N} repeats one trial.
  */
 @Extended
 class TransferCrashSystemTest {
@@ -54,7 +55,7 @@ class TransferCrashSystemTest {
     @TestFactory
     Stream<DynamicTest> shouldCommitEachMoveOnBothSidesOrNeither() {
         return SeedTests.of(
-                Seeds.series(1, Integer.getInteger("epona.transfer.runs", 1)),
+                Seeds.series(1, Soak.IS_ON ? 1_000_000 : 1),
                 seed -> run(new Random(seed), Files.createDirectory(directory.resolve("run-" + seed)), "seed=" + seed));
     }
 

@@ -5,6 +5,7 @@ import io.epona.system.transfer.StopPoint.Side;
 import io.epona.system.transfer.StopPoint.When;
 import io.epona.testing.Full;
 import io.epona.testing.Seeds;
+import io.epona.testing.Soak;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,14 +25,14 @@ import org.junit.jupiter.api.io.TempDir;
  * demands. What an operator has decided is reported until it is forgotten.
  *
  * <p>By default every point is tested with one of the three victims, chosen by {@code -Depona.seed=…}.
- * {@code -Depona.matrix.rounds=N}, which {@code -Psoak} sets, tests every point with every victim N times;
+ * {@code -Psoak} tests every point with every victim many times;
  * {@code -Depona.matrix.point=BROKER-COMMIT-AFTER} tests one point with every victim.
  */
 @Full
 class TransferMatrixSystemTest {
-    private static final int ROUNDS = Integer.getInteger("epona.matrix.rounds", 1);
+    private static final int ROUNDS = Soak.IS_ON ? 100 : 1;
     private static final String POINT = System.getProperty("epona.matrix.point");
-    private static final boolean IS_SAMPLED = POINT == null && System.getProperty("epona.matrix.rounds") == null;
+    private static final boolean IS_SAMPLED = POINT == null && !Soak.IS_ON;
     private static final long SEED = Seeds.any();
 
     @TempDir

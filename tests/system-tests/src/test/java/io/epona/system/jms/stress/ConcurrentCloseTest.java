@@ -15,6 +15,7 @@ import io.epona.system.proxy.FrameProxy;
 import io.epona.testing.Extended;
 import io.epona.testing.SeedTests;
 import io.epona.testing.Seeds;
+import io.epona.testing.Soak;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
@@ -51,7 +52,7 @@ class ConcurrentCloseTest extends JmsTest {
 
     @TestFactory
     Stream<DynamicTest> shouldSurviveConcurrentCloseStopAndReconnect() {
-        long minutes = Long.getLong("epona.minutes", Long.getLong("epona.closeMinutes", 0));
+        long minutes = Long.getLong("epona.minutes", Soak.IS_ON ? 10 : 0);
         return SeedTests.of(minutes > 0 ? Seeds.freshFor(minutes) : Seeds.each(LongStream.of(FIXED_SEED)), this::run);
     }
 

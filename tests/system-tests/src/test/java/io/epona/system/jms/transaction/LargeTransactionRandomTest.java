@@ -12,6 +12,7 @@ import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.system.jms.SmallSegmentsTest;
 import io.epona.testing.Full;
 import io.epona.testing.Seeds;
+import io.epona.testing.Soak;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
 import jakarta.jms.Destination;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.Test;
  */
 @Full
 class LargeTransactionRandomTest extends SmallSegmentsTest {
-    private static final int STEPS = Integer.getInteger("epona.largeSteps", 600);
+    private static final int STEPS = Soak.IS_ON ? 50_000 : 600;
     private static final int TRANSACTION_MEMORY = 2_000;
     private static final int SENDERS = 3;
     private static final int MAX_PREPARED = 3;
