@@ -78,9 +78,9 @@ find_java17() {
     return 1
 }
 
-# Builds the given commit, or that of the previous build, out of the reach of mvn clean. Prints the value for -Depona.upgradeFrom.
+# Builds the previous release out of the reach of mvn clean. Prints the value for -Depona.upgradeFrom.
 build_release() {
-    .ci/build-release "$(mktemp -d "$scratch/release.XXXXXX")" "$@"
+    .ci/build-release "$(mktemp -d "$scratch/release.XXXXXX")"
     case $? in
         0) ;;
         3) echo 'WARNING: the earlier build is not in the Git history, so the tests that need it are skipped' >&2 ;;

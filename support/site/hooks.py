@@ -15,12 +15,6 @@ from mkdocs.structure.pages import Page
 
 ROOT = Path(__file__).resolve().parents[2]
 ROOT_PAGES = ("CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md")
-# Installed configuration files name these pages, which only link to the place of their topic.
-FORWARDING_PAGES = (
-    "operations/cluster-addresses.md",
-    "operations/cluster-encryption.md",
-    "operations/site-drills.md",
-)
 LOG = logging.getLogger("mkdocs.epona")
 
 
@@ -32,12 +26,11 @@ def on_files(files: Files, config: MkDocsConfig) -> Files:
 
 def on_page_markdown(markdown: str, page: Page, config: MkDocsConfig, files: Files) -> str:
     name = page.file.src_uri
-    if page.parent is None and not page.is_homepage and name not in FORWARDING_PAGES:
+    if page.parent is None and not page.is_homepage:
         LOG.warning("page is missing from the navigation in mkdocs.yml: page=%s", name)
     if page.is_homepage:
         for other in files.documentation_pages():
-            is_exempt = other is page.file or other.src_uri in FORWARDING_PAGES
-            if not is_exempt and other.src_uri + ")" not in markdown:
+            if other is not page.file and other.src_uri + ")" not in markdown:
                 LOG.warning("page is missing from docs/README.md: page=%s", other.src_uri)
     if name in ROOT_PAGES:
         return markdown.replace("](docs/", "](")
