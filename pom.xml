@@ -111,7 +111,7 @@
         <logback.version>1.6.10</logback.version>
         <netty.version>4.2.22.Final</netty.version>
         <spring-jms.version>7.1.1</spring-jms.version>
-        <nimbus-jose-jwt.version>10.11.2</nimbus-jose-jwt.version>
+        <nimbus-jose-jwt.version>11.0</nimbus-jose-jwt.version>
         <picocli.version>4.7.7</picocli.version>
         <prometheus.version>1.10.0</prometheus.version>
         <protonj2.version>1.5.0</protonj2.version>

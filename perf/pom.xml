@@ -15,7 +15,7 @@
         <!-- Ships in the archive, as epona perf. -->
         <maven.deploy.skip>true</maven.deploy.skip>
         <jmh.version>1.37</jmh.version>
-        <rocketmq.version>5.5.0</rocketmq.version>
+        <rocketmq.version>5.5.1</rocketmq.version>
         <!-- mvn -Pjmh: the benchmarks to run, and JMH's options. -->
         <jmh.arguments>Selector</jmh.arguments>
     </properties>
