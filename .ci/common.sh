@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The functions that .ci/run and .ci/full share. They source it in the project's root.
+# The functions that the scripts of .ci share. They source it in the project's root.
 
 scratch=$(mktemp -d) || exit 1
 trap 'rm -rf "$scratch"' EXIT
@@ -28,11 +28,15 @@ install_conda() {
     PATH=$PATH:$prefix/bin
 }
 
+install_node() {
+    command -v node >/dev/null || install_conda 'nodejs>=26'
+}
+
 # Installs the programs that docs/internals/testing.md lists.
 install_programs() {
     install_debian chromium nginx-light prometheus nftables iproute2 curl postgresql slapd python3-qpid-proton python3-stomp ruby-stomp libnet-stomp-perl
     install_debian mkdocs mkdocs-material
-    command -v node >/dev/null || install_conda 'nodejs>=26'
+    install_node
     { command -v helm && command -v docker-compose; } >/dev/null || install_conda kubernetes-helm docker-compose
 }
 
