@@ -66,8 +66,8 @@
     </modules>
 
     <properties>
-        <!-- The build needs JDK 25, but the artifacts run in applications and servers that are still on Java 17. -->
-        <maven.compiler.release>17</maven.compiler.release>
+        <!-- Only the modules that run inside other people's applications and servers, and what tests them there, lower this to 17. -->
+        <maven.compiler.release>25</maven.compiler.release>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
         <epona.root>${maven.multiModuleProjectDirectory}</epona.root>

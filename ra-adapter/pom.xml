@@ -13,6 +13,8 @@
     <description>The resource adapter for Jakarta EE servers: deploy target/epona-ra-VERSION.rar.</description>
 
     <properties>
+        <!-- Runs in applications and servers that are on Java 17. -->
+        <maven.compiler.release>17</maven.compiler.release>
         <epona.api>io/epona/ra/*.java</epona.api>
         <!-- The server of the Arquillian suite. A profile below selects another, together with -Pservers. -->
         <epona.server>wildfly</epona.server>

@@ -14,6 +14,8 @@
     <description>Conformance tests for a Jakarta Messaging 3.1 provider, by chapter of the specification, through jakarta.jms only.</description>
 
     <properties>
+        <!-- Also runs on Java 17, in .ci/full jdk17. -->
+        <maven.compiler.release>17</maven.compiler.release>
         <epona.testClasses>test-classes</epona.testClasses>
         <!-- The version whose results docs/reference/conformance.md reports. -->
         <qpid-jms.version>2.10.0</qpid-jms.version>

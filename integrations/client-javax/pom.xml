@@ -14,6 +14,8 @@
     <description>The client of Epona for applications that import javax.jms. Generated from the sources of epona-client.</description>
 
     <properties>
+        <!-- Runs in applications and servers that are on Java 17. -->
+        <maven.compiler.release>17</maven.compiler.release>
         <epona.api>io/epona/jms/*.java,io/epona/jms/admin/*.java,io/epona/jms/check/*.java,io/epona/jms/destination/*.java,io/epona/jms/jndi/*.java</epona.api>
         <!-- The two long tables of cases run only in the profile "javax". -->
         <epona.tests>**/*Test.java, !SelectorTest, !ConversionTest</epona.tests>

@@ -14,6 +14,8 @@
     <description>Plugs Epona into a Java EE 8 or Jakarta EE 8 server. Generated from the sources of epona-ra.</description>
 
     <properties>
+        <!-- Runs in applications and servers that are on Java 17. -->
+        <maven.compiler.release>17</maven.compiler.release>
         <epona.api>io/epona/ra/*.java</epona.api>
     </properties>
 

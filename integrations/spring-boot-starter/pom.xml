@@ -14,6 +14,8 @@
     <description>Auto-configuration of Epona for Spring Boot 3.5 and 4.</description>
 
     <properties>
+        <!-- Runs in applications and servers that are on Java 17. -->
+        <maven.compiler.release>17</maven.compiler.release>
         <epona.api>io/epona/spring/*.java</epona.api>
         <spring-boot.version>3.5.16</spring-boot.version>
         <spring-boot4.version>4.2.1</spring-boot4.version>

@@ -14,6 +14,8 @@
     <description>Binds the JMS destinations and connection factories that applications in WildFly define to Epona.</description>
 
     <properties>
+        <!-- Runs in applications and servers that are on Java 17. -->
+        <maven.compiler.release>17</maven.compiler.release>
         <wildfly.version>39.0.1.Final</wildfly.version>
         <wildfly-core.version>31.0.3.Final</wildfly-core.version>
     </properties>

@@ -14,6 +14,8 @@
     <description>Epona's Jakarta Messaging 3.1 client, with automatic reconnect.</description>
 
     <properties>
+        <!-- Runs in applications and servers that are on Java 17. -->
+        <maven.compiler.release>17</maven.compiler.release>
         <epona.api>io/epona/jms/*.java,io/epona/jms/admin/*.java,io/epona/jms/check/*.java,io/epona/jms/destination/*.java,io/epona/jms/jndi/*.java</epona.api>
     </properties>
 

@@ -13,6 +13,11 @@
     <name>Epona buffer</name>
     <description>Byte buffers under the generated codecs, which need no JVM flag, and asynchronous logging.</description>
 
+    <properties>
+        <!-- Runs in applications and servers that are on Java 17. -->
+        <maven.compiler.release>17</maven.compiler.release>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>org.agrona</groupId>

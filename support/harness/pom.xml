@@ -12,4 +12,9 @@
     <artifactId>epona-harness</artifactId>
     <name>Epona harness</name>
     <description>Free ports, child processes and the delivery ledger, for the demo, the benchmarks and the tests.</description>
+
+    <properties>
+        <!-- Also runs on Java 17, in .ci/full jdk17. -->
+        <maven.compiler.release>17</maven.compiler.release>
+    </properties>
 </project>

@@ -14,6 +14,8 @@
     <description>Netty, lz4-java and Agrona's collections, relocated to io.epona.shaded so that they cannot conflict with an application's.</description>
 
     <properties>
+        <!-- Runs in applications and servers that are on Java 17. -->
+        <maven.compiler.release>17</maven.compiler.release>
         <relocated.jar>${project.build.directory}/relocated-${netty.version}-${agrona.version}-${lz4.version}.jar</relocated.jar>
     </properties>
 

@@ -14,6 +14,8 @@
     <description>Timeouts, failure detection and progress output for the tests of all modules.</description>
 
     <properties>
+        <!-- Also runs on Java 17, in .ci/full jdk17. -->
+        <maven.compiler.release>17</maven.compiler.release>
         <maven.deploy.skip>true</maven.deploy.skip>
     </properties>
 

@@ -1,6 +1,5 @@
 package io.epona.journal.disk;
 
-import io.epona.files.FileStatus;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -28,10 +27,7 @@ public final class PrivateFileModes {
 
     /** Creates a storage directory and any missing parents. {@link DurableFileOperations#create} also syncs them. */
     public static Path createDirectories(Path directory) throws IOException {
-        // Early updates of JDK 17 reject a symbolic link to a directory.
-        return FileStatus.isDirectory(directory)
-                ? directory
-                : Files.createDirectories(directory, ofStorageDirectory(directory));
+        return Files.createDirectories(directory, ofStorageDirectory(directory));
     }
 
     static FileAttribute<?>[] ofStorageFile(Path file) {

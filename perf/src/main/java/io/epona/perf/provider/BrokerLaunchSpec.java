@@ -29,8 +29,6 @@ record BrokerLaunchSpec(
         List<List<String>> others,
         String readyText,
         List<List<String>> helpers) {
-    private static final int FLAGS_SINCE = 24;
-
     /** For a cluster that needs no other programs. */
     BrokerLaunchSpec(List<String> command, Map<String, Object> settings, List<List<String>> others, String readyText) {
         this(command, settings, others, readyText, List.of());
@@ -76,11 +74,9 @@ record BrokerLaunchSpec(
     static List<String> java(List<String> options, List<Path> classPath) {
         List<String> command = new ArrayList<>();
         command.add(Jdk.tool("java"));
-        if (Runtime.version().feature() >= FLAGS_SINCE) {
-            // Netty loads native libraries and uses sun.misc.Unsafe, of which these JDKs warn.
-            command.add("--enable-native-access=ALL-UNNAMED");
-            command.add("--sun-misc-unsafe-memory-access=allow");
-        }
+        // Netty loads native libraries and uses sun.misc.Unsafe, of which the JVM would warn.
+        command.add("--enable-native-access=ALL-UNNAMED");
+        command.add("--sun-misc-unsafe-memory-access=allow");
         command.addAll(options);
         command.add("-cp");
         command.add(classPath.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)));

@@ -9,7 +9,7 @@ import java.util.Map;
 
 /** Eclipse Open MQ with its file store and with fsync enabled, which is not its default. */
 final class OpenMqBenchmarkPreset implements ProviderPreset {
-    /** The last version that runs on JDK 17. */
+    /** The version of the published comparisons. */
     static final String VERSION = "6.5.1";
 
     private static final MavenArtifactDownloader ARTIFACTS = new MavenArtifactDownloader(

@@ -41,17 +41,8 @@ public final class Terminals {
         }
     }
 
-    /** The console, if both input and output are a terminal. JDK 22 to 24 have one even if they are redirected. */
+    /** The console, if both input and output are a terminal. */
     public static Optional<Console> console() {
-        return Optional.ofNullable(System.console()).filter(Terminals::isTerminal);
-    }
-
-    private static boolean isTerminal(Console console) {
-        try {
-            return Runtime.version().feature() < 22
-                    || (Boolean) Console.class.getMethod("isTerminal").invoke(console);
-        } catch (ReflectiveOperationException e) {
-            return false;
-        }
+        return Optional.ofNullable(System.console()).filter(Console::isTerminal);
     }
 }

@@ -29,8 +29,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 
 /** Applications that open a session for each concurrent send, as Spring does. Each has a JVM of its own. */
 class ManySessionsSystemTest {
@@ -52,7 +50,6 @@ class ManySessionsSystemTest {
     }
 
     @Test
-    @EnabledForJreRange(min = JRE.JAVA_21)
     void shouldSendAndReceiveOnTenThousandVirtualThreads() throws Exception {
         run(VirtualThreads.class);
     }
