@@ -26,24 +26,11 @@ import java.util.HexFormat;
  * a temporary file that only its owner can read. Confined to one thread.
  */
 final class ExportFile implements Closeable {
-    /** The version that has only messages. */
+    /** The version that has only messages, and no last record. */
     static final long MESSAGES_VERSION = 1;
 
-    static final long VERSION = 2;
-
-    /** The version that adds the records and fields of a shard, and is written only for one. */
-    static final long SHARD_VERSION = 3;
-
-    /** The version that adds the field {@code envelope} to messages, and is written only for a journal that has one. */
-    static final long ENVELOPE_VERSION = 4;
-
-    /**
-     * The version that adds the fields {@code creator} and {@code committing}, and is written only if one of them is
-     * needed.
-     */
-    static final long CREATOR_VERSION = 5;
-
-    static final long LATEST_VERSION = CREATOR_VERSION;
+    /** The version of every other export. Those between the two lack some of its records and fields. */
+    static final long VERSION = 5;
 
     /** The record that ends a complete file. */
     static final String END = "end";

@@ -108,9 +108,9 @@ final class ExportFileReader {
                 || !(header.get("version") instanceof Long found)) {
             throw new InvalidImportException("input is not an export, expected the header "
                     + JsonWriter.of(new ExportFile.Header(ExportFile.VERSION)));
-        } else if (found < ExportFile.MESSAGES_VERSION || found > ExportFile.LATEST_VERSION) {
+        } else if (found < ExportFile.MESSAGES_VERSION || found > ExportFile.VERSION) {
             throw new InvalidImportException(
-                    "unsupported export version: version=" + found + " known=" + ExportFile.LATEST_VERSION);
+                    "unsupported export version: version=" + found + " known=" + ExportFile.VERSION);
         }
         version = found;
         // These lines may be invalid: an import of version 1 stops at such a line, and is continued after it.
@@ -132,7 +132,7 @@ final class ExportFileReader {
         } catch (UTFDataFormatException e) {
             problem = e.getMessage();
         }
-        throw version >= ExportFile.VERSION && end == null && isAtEnd()
+        throw version > ExportFile.MESSAGES_VERSION && end == null && isAtEnd()
                 ? truncated()
                 : new InvalidImportException(problem);
     }

@@ -31,9 +31,7 @@ final class ExportFilterOptions {
             })
     private boolean includesHistory;
 
-    @Option(
-            names = "--messages-only",
-            description = "Export only the queued messages, in format version 1, which earlier releases import.")
+    @Option(names = "--messages-only", description = "Export only the queued messages, in format version 1.")
     private boolean isMessagesOnly;
 
     boolean includesHistory() {

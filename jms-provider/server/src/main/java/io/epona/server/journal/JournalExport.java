@@ -44,7 +44,6 @@ final class JournalExport {
     private final PrintWriter err;
     private final MessageProgressMeter progress;
     private final long nowMs = InstantSource.system().millis();
-    private long version;
     private long lastNumber;
     private long omittedEnvelopeCount;
     private boolean isIntact = true;
@@ -118,9 +117,6 @@ final class JournalExport {
         ExportedBrokerState state = source.exportedState(filter::includes, filter.isEverything());
         if (isFirst) {
             start(source, state);
-        } else if (requiredVersion(source, false) > version) {
-            throw new IOException("the journal needs a newer format since the export began, export again: version="
-                    + version + " required=" + requiredVersion(source, false));
         }
         RetainedMessageIndex history = scan.readHistory(groups, retained(source, state));
         try (OfflineMessageReader reader = new OfflineMessageReader(
@@ -166,8 +162,7 @@ final class JournalExport {
     }
 
     private void start(JournalExportSource source, ExportedBrokerState state) {
-        version = requiredVersion(source, !state.creators().isEmpty());
-        printLine(new ExportFile.Header(version));
+        printLine(new ExportFile.Header(filter.isMessagesOnly() ? ExportFile.MESSAGES_VERSION : ExportFile.VERSION));
         boolean isWhole = filter.isEverything() && !filter.isMessagesOnly();
         source.shard()
                 .ifPresent(shard -> err.println("journal is that of a shard, and the export has only its part"
@@ -181,24 +176,6 @@ final class JournalExport {
             }
         }
         progress.start();
-    }
-
-    /**
-     * The oldest version that has all the records and fields, so that as many releases as possible import the file.
-     *
-     * @param printsCreators false for a later scan, which prints no definitions
-     */
-    private long requiredVersion(JournalExportSource source, boolean printsCreators) {
-        if (filter.isMessagesOnly()) {
-            return ExportFile.MESSAGES_VERSION;
-        } else if (printsCreators
-                || source.branches().stream()
-                        .anyMatch(branch -> branch.exported().isCommitting())) {
-            return ExportFile.CREATOR_VERSION;
-        } else if (source.hasEnvelopes()) {
-            return ExportFile.ENVELOPE_VERSION;
-        }
-        return source.shard().isPresent() ? ExportFile.SHARD_VERSION : ExportFile.VERSION;
     }
 
     private Set<DestinationUri> retained(JournalExportSource source, ExportedBrokerState state) {
@@ -265,7 +242,7 @@ final class JournalExport {
             err.println("message skipped, checksum mismatch: " + description.get());
             isIntact = false;
         } else {
-            if (version == ExportFile.MESSAGES_VERSION && entry.hasEnvelope()) {
+            if (filter.isMessagesOnly() && entry.hasEnvelope()) {
                 omittedEnvelopeCount++;
                 printLine(entry.withoutEnvelope());
             } else {

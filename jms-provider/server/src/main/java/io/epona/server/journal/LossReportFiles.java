@@ -49,8 +49,8 @@ final class LossReportFiles implements LossReport.Output, Closeable {
     }
 
     @Override
-    public void beginExport(String file, boolean hasEnvelopes) throws IOException {
-        write(file, new ExportFile.Header(hasEnvelopes ? ExportFile.ENVELOPE_VERSION : ExportFile.VERSION));
+    public void beginExport(String file) throws IOException {
+        write(file, new ExportFile.Header(ExportFile.VERSION));
     }
 
     @Override

@@ -48,7 +48,7 @@ public final class LossReport {
     /** Receives the lines of the report's files. */
     public interface Output {
         /** Called before the first line of a file that can be imported. */
-        void beginExport(String file, boolean hasEnvelopes) throws IOException;
+        void beginExport(String file) throws IOException;
 
         void write(String file, Row line) throws IOException;
 

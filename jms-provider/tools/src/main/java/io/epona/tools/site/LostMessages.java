@@ -96,7 +96,7 @@ final class LostMessages {
     }
 
     void write() throws IOException {
-        output.beginExport(LossReport.LOST, atEnd.hasEnvelopes());
+        output.beginExport(LossReport.LOST);
         counts.put(LossReport.LOST, 0L);
         forEach(this::writeQueued);
         writePreparedSends();
@@ -193,7 +193,7 @@ final class LostMessages {
 
     private void write(String file, ExportedMessage entry) throws IOException {
         if (!counts.containsKey(file)) {
-            output.beginExport(file, atEnd.hasEnvelopes());
+            output.beginExport(file);
         }
         counts.merge(file, 1L, Long::sum);
         output.write(file, entry);

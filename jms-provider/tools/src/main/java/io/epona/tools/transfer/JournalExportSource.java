@@ -9,14 +9,9 @@ import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.effect.EffectType;
-import io.epona.broker.storage.effect.HistoryRunRecord;
-import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
-import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.broker.storage.effect.MessageRole;
 import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.journal.JournalRecordView;
-import io.epona.protocol.Protocol;
-import io.epona.protocol.message.EncodedMessage;
 import io.epona.tools.inspect.OfflineBrokerState;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -37,12 +32,8 @@ public final class JournalExportSource implements AutoCloseable {
     /** The creation records of subscriptions, for those that recovery skips because their topic's record is lost. */
     private final Map<Integer, DurableSubscriptionDefinition> subscriptions = new HashMap<>();
 
-    private final JournalMessageRecord messages = new JournalMessageRecord();
-    private final HistoryRunRecord run = new HistoryRunRecord();
-    private final EncodedMessage message = new EncodedMessage();
     private long unknownCount;
     private boolean hasRemovals;
-    private boolean hasEnvelopes;
 
     /** Applies the next record of the log. */
     public void onRecord(JournalRecordView view) {
@@ -52,47 +43,11 @@ public final class JournalExportSource implements AutoCloseable {
             unknownCount++;
             return;
         }
-        MessageRole role = EffectType.roleOf(view.type());
-        hasRemovals |= role == MessageRole.REMOVAL;
-        hasEnvelopes = hasEnvelopes || containsEnvelope(role, view);
+        hasRemovals |= EffectType.roleOf(view.type()) == MessageRole.REMOVAL;
         if (view.type() == SubscriptionCreatedDecoder.TEMPLATE_ID) {
             note(new SubscriptionCreatedDecoder()
                     .wrapAndApplyHeader(view.buffer(), view.offset(), new MessageHeaderDecoder()));
         }
-    }
-
-    private boolean containsEnvelope(MessageRole role, JournalRecordView view) {
-        return switch (role) {
-            case QUEUED, PENDING -> messagesContainEnvelope(view);
-            case ARCHIVED -> runContainsEnvelope(view);
-            case COMMIT, REMOVAL, REQUEUE, NONE -> false;
-        };
-    }
-
-    private boolean messagesContainEnvelope(JournalRecordView view) {
-        for (boolean isFound = messages.wrap(view); isFound; isFound = messages.next()) {
-            if (hasEnvelope(messages.stored())) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private boolean runContainsEnvelope(JournalRecordView view) {
-        run.wrap(view);
-        while (run.next()) {
-            if (hasEnvelope(run.message())) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private boolean hasEnvelope(StoredMessage stored) {
-        return stored.length() >= Protocol.HEADER_LENGTH
-                && message.wrap(stored.buffer(), stored.offset(), stored.length())
-                && message.isWellFormed()
-                && message.propertyValues().length < message.length(EncodedMessage.MessagePart.PROPERTIES);
     }
 
     private void note(SubscriptionCreatedDecoder effect) {
@@ -106,14 +61,6 @@ public final class JournalExportSource implements AutoCloseable {
     /** Called after the last record. */
     public void finish(long nowMs) {
         recovery.finish(nowMs);
-        state.branches()
-                .all()
-                .forEach(branch -> branch.work().forEachSent((sent, send) -> hasEnvelopes |= hasEnvelope(sent)));
-    }
-
-    /** Whether any message in the log, even a consumed one, has an envelope. Valid after {@link #finish}. */
-    public boolean hasEnvelopes() {
-        return hasEnvelopes;
     }
 
     /** The number of records that were skipped, because a newer version wrote them. */

@@ -77,7 +77,7 @@ class HandoverLossReportTest {
 
     private static final class Discarded implements LossReport.Output {
         @Override
-        public void beginExport(String file, boolean hasEnvelopes) {
+        public void beginExport(String file) {
             // Only the summary is checked.
         }
 

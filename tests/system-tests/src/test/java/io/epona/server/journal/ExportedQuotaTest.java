@@ -92,7 +92,7 @@ class ExportedQuotaTest {
     }
 
     @Test
-    void shouldWriteVersion5OnlyIfACreatorIsExported() throws Exception {
+    void shouldExportACreatorOnlyWithItsDestination() throws Exception {
         assertEquals(
                 0,
                 CliResult.run(exported, "journal", "import", target.toString()).exitCode());
@@ -101,19 +101,19 @@ class ExportedQuotaTest {
             CliResult.run("text\n", "send", "queue://uncounted", "--url", broker.uri());
         }
 
-        assertVersion(5);
-        assertVersion(5, "--queue", "orders");
-        assertVersion(2, "--queue", "uncounted");
-        assertVersion(1, "--messages-only");
+        assertExport(5, true);
+        assertExport(5, true, "--queue", "orders");
+        assertExport(5, false, "--queue", "uncounted");
+        assertExport(1, false, "--messages-only");
     }
 
-    private void assertVersion(int version, String... options) {
+    private void assertExport(int version, boolean hasCreator, String... options) {
         List<String> arguments = new ArrayList<>(List.of("journal", "export", target.toString()));
         arguments.addAll(List.of(options));
         List<String> lines = CliResult.run("", arguments.toArray(String[]::new)).out();
 
         assertEquals("{\"epona\":\"messages\",\"version\":" + version + "}", lines.get(0));
-        assertEquals(version == 5, lines.toString().contains("\"creator\""), lines::toString);
+        assertEquals(hasCreator, lines.toString().contains("\"creator\""), lines::toString);
     }
 
     @Test
