@@ -22,7 +22,7 @@
         <epona.server.home>${epona.servers}/wildfly-${wildfly.version}</epona.server.home>
         <arquillian.version>1.10.2.Final</arquillian.version>
         <arquillian-jakarta.version>10.0.0.Final</arquillian-jakarta.version>
-        <ironjacamar.version>3.0.19.Final</ironjacamar.version>
+        <ironjacamar.version>3.0.18.Final</ironjacamar.version>
         <narayana.version>7.3.4.Final</narayana.version>
         <epona.servers>${project.build.directory}/servers</epona.servers>
         <!-- Kept apart, because the demo takes the first WildFly that it finds. -->
