@@ -6,21 +6,26 @@ import static io.epona.system.release.ReleasedDataWriter.LARGE_COUNT;
 import static io.epona.system.release.ReleasedDataWriter.SMALL_BRANCH;
 import static io.epona.system.release.ReleasedDataWriter.texts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
+import io.epona.broker.BrokerStartException;
+import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.jms.admin.DestinationInfo;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Replay;
 import io.epona.server.cli.CliResult;
+import io.epona.server.config.BrokerConfigurer;
+import io.epona.server.config.ConfigException;
+import io.epona.server.config.ServerConfiguration;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.XAJMSContext;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import javax.transaction.xa.XAException;
@@ -38,25 +44,48 @@ import javax.transaction.xa.XAResource;
 
 /** Unpacks the data of a past build, and checks that a broker serves what {@link ReleasedDataWriter} put there. */
 public final class ReleasedData {
+    /** The settings under which the data keeps its history and its index. */
+    public static final List<String> SETTINGS = List.of(
+            "resumeGraceMs=0",
+            "journal.segmentLength=65536",
+            "destinations.indexed.indexedProperties=customer",
+            "destinations.history.retentionBytes=1000000");
+
     private static final int TIMEOUT_MS = 30_000;
-    private static final int BLOCK_LENGTH = 65_536;
+    private static final int BLOCK_LENGTH = 4096;
 
     private final String uri;
+    private final boolean isFlagged;
 
     /** @param uri of a broker that has opened such data */
     public ReleasedData(String uri) {
+        this(uri, false);
+    }
+
+    private ReleasedData(String uri, boolean isFlagged) {
         this.uri = uri;
+        this.isFlagged = isFlagged;
+    }
+
+    /** Expects the queued messages to be flagged as redelivered. */
+    public ReleasedData afterForcedPromotion() {
+        return new ReleasedData(uri, true);
     }
 
     /** Unpacks an archive. Blocks of zeros become holes, since a node's Raft log is mostly empty. */
     public static void unpack(String name, Path directory) throws IOException {
-        try (ZipInputStream zip = new ZipInputStream(ReleasedData.class.getResourceAsStream(name + ".zip"))) {
+        try (ZipInputStream zip = new ZipInputStream(open(name))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 Path path = directory.resolve(entry.getName());
                 Files.createDirectories(path.getParent());
                 copySparse(zip, path);
             }
         }
+    }
+
+    private static InputStream open(String name) throws IOException {
+        InputStream plain = ReleasedData.class.getResourceAsStream(name + ".zip");
+        return plain != null ? plain : new GZIPInputStream(ReleasedData.class.getResourceAsStream(name + ".zip.gz"));
     }
 
     private static void copySparse(ZipInputStream zip, Path path) throws IOException {
@@ -77,6 +106,56 @@ public final class ReleasedData {
         }
     }
 
+    /** Starts a single broker with {@link #SETTINGS}. */
+    static EponaBroker start(Path data) throws IOException, ConfigException, BrokerStartException {
+        Path file = Files.write(data.resolve("epona.properties"), SETTINGS);
+        return BrokerConfigurer.builder(ServerConfiguration.read(file, Map.of()))
+                .dataDirectory(data)
+                .port(0)
+                .start();
+    }
+
+    static CliResult assertSucceeds(String... arguments) {
+        CliResult run = CliResult.run("", arguments);
+        assertEquals(0, run.exitCode(), run::toString);
+        return run;
+    }
+
+    /** Checks that a single broker on the directory takes a new message, and has everything after a restart. */
+    static void assertGoesOn(Path data) throws Exception {
+        try (EponaBroker broker = start(data)) {
+            new ReleasedData(broker.uri()).sendNew();
+        }
+        try (EponaBroker broker = start(data)) {
+            new ReleasedData(broker.uri()).assertEverything();
+        }
+    }
+
+    /** Sends the message that {@link #assertEverything} expects besides the stored ones. */
+    public void sendNew() {
+        send("new", "new");
+    }
+
+    void send(String queue, String text) {
+        try (JMSContext context = new EponaConnectionFactory(uri).createContext()) {
+            context.createProducer().send(context.createQueue(queue), text);
+        }
+    }
+
+    /** Checks and consumes the first messages of a queue. */
+    void assertReceives(String queue, List<String> texts) throws JMSException {
+        try (JMSContext context = new EponaConnectionFactory(uri).createContext()) {
+            assertEquals(texts, bodies(context, queue, texts.size()));
+        }
+    }
+
+    /** Checks and consumes all data and the message of {@link #sendNew}. No other message may be left. */
+    public void assertEverything() throws JMSException, XAException {
+        assertReceives("new", List.of("new"));
+        assertScheduleIndexAndHistory();
+        assertWhole();
+    }
+
     /** Checks and consumes the data that every release stores. */
     public void assertWhole() throws JMSException, XAException {
         try (EponaAdmin admin = EponaAdmin.connect(uri)) {
@@ -87,9 +166,7 @@ public final class ReleasedData {
             assertEquals(0, admin.queue("locked").messages());
             List<String> prepared = new ArrayList<>(List.of("small"));
             prepared.addAll(texts("prepared", LARGE_COUNT));
-            try (JMSContext context = new EponaConnectionFactory(uri).createContext()) {
-                assertEquals(prepared, bodies(context, "prepared", prepared.size()));
-            }
+            assertReceives("prepared", prepared);
         }
         assertMessages();
     }
@@ -132,7 +209,7 @@ public final class ReleasedData {
         }
     }
 
-    private static void assertOrders(JMSContext context) throws JMSException {
+    private void assertOrders(JMSContext context) throws JMSException {
         List<Message> orders = receive(context, "orders", 2);
         Message urgent = orders.get(0);
         assertEquals(Map.of("item", "saddle"), urgent.getBody(Map.class));
@@ -142,7 +219,7 @@ public final class ReleasedData {
         assertEquals(context.createQueue("replies"), urgent.getJMSReplyTo());
         assertEquals(42L, urgent.getObjectProperty("amount"));
         assertEquals("Zürich", urgent.getStringProperty("city"));
-        assertFalse(urgent.getJMSRedelivered());
+        assertEquals(isFlagged, urgent.getJMSRedelivered());
         assertEquals("plain", orders.get(1).getBody(String.class));
     }
 

@@ -1,19 +1,14 @@
 package io.epona.system.release;
 
+import static io.epona.system.release.ReleasedData.assertSucceeds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.epona.broker.BrokerStartException;
 import io.epona.broker.EponaBroker;
-import io.epona.broker.settings.DeliveryPolicy;
-import io.epona.broker.settings.DestinationLimits;
-import io.epona.broker.settings.DestinationSettings;
-import io.epona.broker.settings.Retention;
-import io.epona.broker.settings.Tracking;
 import io.epona.server.cli.CliResult;
 import io.epona.testing.Extended;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReleasedDataTest {
     private static final String FIRST = "315fe54-single";
     private static final String SECOND = "7c3f67c2-single";
+    private static final String THIRD = "6b6f2173-single";
     private static final String FOURTH = "ca7401f4-single";
     private static final String FIFTH = "a9438020-single";
     private static final String SIXTH = "454e9b0d-single";
@@ -40,13 +36,8 @@ class ReleasedDataTest {
                 .start();
     }
 
-    private static void assertSucceeds(String... arguments) {
-        CliResult run = CliResult.run("", arguments);
-        assertEquals(0, run.exitCode(), run::toString);
-    }
-
     @ParameterizedTest
-    @ValueSource(strings = {FIRST, SECOND, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH})
+    @ValueSource(strings = {FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH})
     void shouldOpenFromTheCheckpoint(String release) throws Exception {
         ReleasedData.unpack(release, directory);
         assertSucceeds("journal", "verify", directory.toString());
@@ -59,7 +50,7 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {FIRST, SECOND, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH})
+    @ValueSource(strings = {FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH})
     void shouldOpenFromTheLogAlone(String release) throws Exception {
         ReleasedData.unpack(release, directory);
         Files.delete(directory.resolve("journal/checkpoint.epc"));
@@ -70,27 +61,15 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {SECOND, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH})
+    @ValueSource(strings = {SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH})
     void shouldKeepSchedulesIndexesAndHistory(String release) throws Exception {
         ReleasedData.unpack(release, directory);
 
-        try (EponaBroker broker = EponaBroker.builder()
-                .dataDirectory(directory)
-                .port(0)
-                .resumeGraceMs(0)
-                .destinations(DestinationSettings.DEFAULT.with(
-                        "#",
-                        DeliveryPolicy.DEFAULT,
-                        DestinationLimits.NONE,
-                        new Retention(0, 1_000_000),
-                        new Tracking(List.of("customer"), Tracking.Trace.ON)))
-                .start()) {
-            new ReleasedData(broker.uri()).assertScheduleIndexAndHistory();
-        }
+        ReleasedData.assertGoesOn(directory);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {FIRST, SECOND, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH})
+    @ValueSource(strings = {FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH})
     void shouldExportEverythingFromTheDirectory(String release) throws Exception {
         ReleasedData.unpack(release, directory);
         Path imported = directory.resolve("imported");
@@ -106,7 +85,7 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {FIRST, SECOND, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH})
+    @ValueSource(strings = {FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH})
     void shouldImportTheExport(String release) throws Exception {
         ReleasedData.unpack(release, directory);
         Path imported = directory.resolve("imported");
