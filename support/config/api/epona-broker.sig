@@ -736,7 +736,6 @@ CLSS public final io.epona.broker.settings.Retention
 cons public init(long,long)
 fld public final static io.epona.broker.settings.Retention NONE
 meth public boolean isAny()
-meth public boolean keeps(long,long)
 meth public final boolean equals(java.lang.Object)
 meth public final int hashCode()
 meth public final java.lang.String toString()

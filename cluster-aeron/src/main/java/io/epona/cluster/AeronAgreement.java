@@ -378,8 +378,8 @@ public final class AeronAgreement implements Agreement {
         public AeronNodeLifecycle start(
                 RaftLogStartupRepair.Recovered log, Runnable onChange, Consumer<BatchId> onCommitted)
                 throws IOException {
-            AeronNodeLifecycle incarnation = new AeronNodeLifecycle(
-                    settings, sockets, errors, counters, peers::probeSupport, log, onChange, onCommitted);
+            AeronNodeLifecycle incarnation =
+                    new AeronNodeLifecycle(settings, sockets, errors, counters, log, onChange, onCommitted);
             incarnation.start();
             return incarnation;
         }

@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,7 +72,7 @@ class BootstrapNetworkCheckTest {
         ClusterSocketFactory sockets = new ClusterSocketFactory(origin);
         try (PeerStatusPoller peers = new PeerStatusPoller(origin, sockets)) {
             BootstrapNetworkCheck check = new BootstrapNetworkCheck(origin, sockets, peers);
-            return check.run(Assertions::fail).orElse("");
+            return check.run().orElse("");
         }
     }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
 import io.epona.broker.replica.ResyncJournalFile;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.cluster.base.ClusterNodeCounters;
 import io.epona.cluster.base.NodeDiskBudget;
 import io.epona.cluster.base.NodeSettings;
@@ -24,12 +25,14 @@ import io.epona.cluster.peer.NodeJoinState;
 import io.epona.cluster.peer.NodeJoinState.Phase;
 import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerConnection;
+import io.epona.cluster.peer.PeerRequestServer;
 import io.epona.cluster.peer.PeerStatusPoller;
 import io.epona.journal.disk.DurableFileOperations;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,6 +40,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
@@ -203,6 +208,49 @@ class ClusterJoinCoordinatorTest {
     }
 
     @Test
+    void shouldRefuseToJoinAMemberBelowTheFloor() throws IOException {
+        Path cluster = Files.createDirectories(directory.resolve("node0/cluster"));
+        Files.writeString(cluster.resolve("node"), "0");
+        NodeJoinState leader = state(1, Phase.LEADS);
+        int floor = EffectsSchemaVersions.FLOOR;
+        PeerRequestServer old =
+                new ScriptedPeer(settings(1), leader, () -> BootstrapStatus.Stage.MEMBER, floor - 1).listen();
+        try (old) {
+            assertDemandsAFullStop();
+        }
+
+        opened.add(new ScriptedPeer(settings(1), leader, () -> BootstrapStatus.Stage.MEMBER, floor).listen());
+        admit(0);
+    }
+
+    /** The first releases respond to every request that they do not know with their state. */
+    @Test
+    void shouldRefuseToJoinAMemberThatReportsNoVersion() throws Exception {
+        try (ServerSocket old = new ServerSocket(members.get(1).port(), 1, InetAddress.getLoopbackAddress())) {
+            FutureTask<Void> response = new FutureTask<>(() -> {
+                try (Socket caller = old.accept()) {
+                    caller.getInputStream().readNBytes(Integer.BYTES + 2);
+                    state(1, Phase.LEADS).write(new DataOutputStream(caller.getOutputStream()));
+                }
+                return null;
+            });
+            new Thread(response).start();
+
+            assertDemandsAFullStop();
+            response.get(1, TimeUnit.MINUTES);
+        }
+        assertFalse(Files.exists(directory.resolve("node0/cluster/node")));
+    }
+
+    private void assertDemandsAFullStop() {
+        String refusal = assertThrows(IOException.class, () -> admit(0, 3)).getMessage();
+        assertTrue(
+                refusal.contains("stop all nodes first")
+                        && refusal.endsWith(settings(1).own().text()),
+                refusal);
+    }
+
+    @Test
     void shouldRejectInconsistentMemberLists() throws IOException {
         open(1, new NodeJoinState(1, "0,localhost:7670,a:7671,a:7672,a:7673,a:7674", Phase.FOLLOWS, 0, 0, 0, 0));
         String refusal = refusal(0);
@@ -211,7 +259,7 @@ class ClusterJoinCoordinatorTest {
     }
 
     @Test
-    void shouldWaitAndRecordTheListThatAnEarlierReleaseServesWith() throws IOException {
+    void shouldWaitAndRecordTheListThatALeaderWithoutARecordServesWith() throws IOException {
         members = LoopbackMembers.create(5);
         NodeSettings former = settings(0);
         open(1, state(1, Phase.LEADS));
@@ -279,7 +327,7 @@ class ClusterJoinCoordinatorTest {
             }
         }
         assertEquals(
-                Optional.of(NodeFormatVersions.BASELINE),
-                PeerConnection.format(settings(1).own()));
+                Optional.of(EffectsSchemaVersions.SUPPORTED),
+                PeerConnection.format(settings(1).own()).map(NodeFormatVersions::supported));
     }
 }

@@ -90,7 +90,7 @@ class EncryptedClusterTest {
         assertThrows(IOException.class, () -> {
             try (PeerConnection connection = new PeerConnection(
                     sockets.connect(cluster.settings(0).forNode().own()))) {
-                connection.request(PeerRequestServer.ASK_FILES).readInt();
+                connection.request(PeerRequestServer.ASK_PIN).readInt();
             }
         });
         assertThrows(IOException.class, () -> {

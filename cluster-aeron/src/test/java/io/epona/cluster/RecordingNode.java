@@ -19,7 +19,7 @@ class RecordingNode implements Agreement.Member {
     volatile long ledTerm = -1;
     volatile long snapshot;
     volatile BatchId committed = BatchId.START;
-    volatile int commonEffectsVersion = EffectsSchemaVersions.BASELINE;
+    volatile int commonEffectsVersion = EffectsSchemaVersions.FLOOR;
     volatile Throwable failure;
     /** Runs for each batch, to stall the consensus thread. */
     volatile Runnable burden = () -> {};

@@ -2,8 +2,10 @@ package io.epona.cluster;
 
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
+import io.epona.cluster.base.MemberList;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.ResyncPinnedFiles;
+import io.epona.cluster.log.RaftVoteFile;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.peer.BootstrapStatus;
 import io.epona.cluster.peer.ClusterNodeHealth;
@@ -14,6 +16,7 @@ import io.epona.cluster.peer.NodeJoinState;
 import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerRequestServer;
 import io.epona.cluster.peer.StorageReport;
+import io.epona.cluster.progress.ReplicationStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Supplier;
@@ -23,9 +26,14 @@ import org.agrona.concurrent.SystemEpochClock;
  * A node on a real port, with the state that a test gives it. It serves the journal in its data directory, and has no
  * Raft log.
  */
-record ScriptedPeer(NodeSettings settings, NodeJoinState state, Supplier<BootstrapStatus.Stage> stage)
+record ScriptedPeer(
+        NodeSettings settings, NodeJoinState state, Supplier<BootstrapStatus.Stage> stage, int effectsVersion)
         implements PeerRequestServer.Node {
     private static final long RUN = 1;
+
+    ScriptedPeer(NodeSettings settings, NodeJoinState state, Supplier<BootstrapStatus.Stage> stage) {
+        this(settings, state, stage, EffectsSchemaVersions.SUPPORTED);
+    }
 
     PeerRequestServer listen() throws IOException {
         return PeerRequestServer.open(new ClusterSocketFactory(settings), this);
@@ -45,12 +53,35 @@ record ScriptedPeer(NodeSettings settings, NodeJoinState state, Supplier<Bootstr
 
     @Override
     public NodeStatusReport report(NodeStatusReport.Query query) {
-        return NodeStatusReport.ofEarlierRelease(state, ClusterNodeHealth.UNKNOWN, NodeFormatVersions.BASELINE);
+        Role role = switch (state.phase()) {
+            case LEADS -> Role.LEADER;
+            case FOLLOWS -> Role.FOLLOWER;
+            case NEW, READY -> Role.STARTING;
+        };
+        return new NodeStatusReport(
+                state,
+                ClusterNodeHealth.UNKNOWN,
+                new NodeFormatVersions(effectsVersion, effectsVersion),
+                role,
+                0,
+                null,
+                "",
+                NodeStatusReport.Details.NONE,
+                ReplicationStatus.NONE);
     }
 
     @Override
     public MemberListReport memberList() {
-        return MemberListReport.ofEarlierRelease(state);
+        boolean hasPast = state.phase().hasPast();
+        return new MemberListReport(
+                state.node(),
+                0,
+                MemberList.ofDescription(state.members()),
+                hasPast,
+                null,
+                hasPast ? MemberListReport.RaftState.INTACT : MemberListReport.RaftState.EMPTY,
+                null,
+                RaftVoteFile.NONE);
     }
 
     @Override

@@ -23,7 +23,7 @@ public record Membership(
     private static final Pattern TEXT = Pattern.compile(
             "version=(\\d+)\ncluster=(-?\\d+)\nmembers=(\\S+)\ntarget=(\\S+)\nformer=(\\S*)\n(?:stage=(\\w+)\n)?");
 
-    /** The progress of a change with new machines. Releases before effects version 22 can read only {@link #NONE}. */
+    /** The progress of a change with new machines. */
     public enum Stage {
         /** No node is a learner. */
         NONE,

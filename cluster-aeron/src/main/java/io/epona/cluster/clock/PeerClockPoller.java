@@ -7,7 +7,6 @@ import io.epona.cluster.base.MemberList;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -22,9 +21,6 @@ import org.slf4j.LoggerFactory;
 public final class PeerClockPoller implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerClockPoller.class);
     private static final long INTERVAL_MS = 250;
-
-    /** An earlier build closes the connection after each request. */
-    private static final long EARLIER_RELEASE_INTERVAL_MS = 5_000;
 
     /** A measurement is wrong by at most half of its round trip. */
     private static final long MAX_ROUND_TRIP_MS = PeerClocks.TOLERANCE_MS / 2;
@@ -44,8 +40,8 @@ public final class PeerClockPoller implements AutoCloseable {
 
     /** A connection to a member. */
     public interface Connection extends AutoCloseable {
-        /** Requests its wall clock; empty from an earlier build. Blocks for a bounded time. */
-        OptionalLong timeMs() throws IOException;
+        /** Requests its wall clock. Blocks for a bounded time. */
+        long timeMs() throws IOException;
 
         @Override
         void close();
@@ -87,11 +83,9 @@ public final class PeerClockPoller implements AutoCloseable {
         long pauseMs = 0;
         while (pause(pauseMs) && isFollowed(source)) {
             try (Connection connection = connector.connect(source.address())) {
-                boolean isReported;
                 do {
-                    isReported = measure(source, connection);
-                } while (isReported && pause(INTERVAL_MS));
-                pauseMs = EARLIER_RELEASE_INTERVAL_MS;
+                    measure(source, connection);
+                } while (pause(INTERVAL_MS) && isFollowed(source));
             } catch (IOException e) {
                 LOGGER.trace("clock of a node is not known: node={} cause={}", source.node(), e.getMessage());
                 pauseMs = INTERVAL_MS;
@@ -109,21 +103,16 @@ public final class PeerClockPoller implements AutoCloseable {
         }
     }
 
-    private boolean measure(Source source, Connection connection) throws IOException {
+    private void measure(Source source, Connection connection) throws IOException {
         long startMs = monotonicMs();
-        OptionalLong timeMs = connection.timeMs();
+        long timeMs = connection.timeMs();
         long roundTripMs = monotonicMs() - startMs;
         synchronized (this) {
-            if (!isFollowed(source)) {
-                return false;
-            } else if (timeMs.isEmpty()) {
-                originsMs.remove(source.node());
-            } else if (roundTripMs <= MAX_ROUND_TRIP_MS) {
-                originsMs.put(source.node(), timeMs.getAsLong() - startMs - roundTripMs / 2);
+            if (isFollowed(source) && roundTripMs <= MAX_ROUND_TRIP_MS) {
+                originsMs.put(source.node(), timeMs - startMs - roundTripMs / 2);
+                clocks = new PeerClocks(originsMs.values());
             }
-            clocks = new PeerClocks(originsMs.values());
         }
-        return timeMs.isPresent();
     }
 
     private static long monotonicMs() {

@@ -18,10 +18,7 @@ import java.util.regex.Pattern;
 
 /** Judges by the settings that members advertise whether they could serve the leader's clients. */
 public final class FitnessRule {
-    /**
-     * Earlier builds read no further field, so a port is sent as the key of a setting. With a hash of 0, it is no
-     * difference.
-     */
+    /** A report has no field for a port, so it is the key of a setting. With a hash of 0, it is no difference. */
     private static final Pattern PORT = Pattern.compile("clientPort (\\d+):(.*)");
 
     private static final Pattern ACCESS = Pattern.compile("users|rights|anonymous|(ldap|oidc)\\..*");
@@ -77,7 +74,7 @@ public final class FitnessRule {
                 String.join(", ", errors.values()), String.join(",", access), hasOtherFiles, String.join(",", inexact));
     }
 
-    /** Equal passwords may have other salts, so a file's text proves nothing. An older node advertises no more. */
+    /** Equal passwords may have other salts, so a file's text proves nothing by itself. */
     private static boolean hasOtherMeaning(String file, ClusterNodeHealth leader, ClusterNodeHealth member) {
         Set<String> meanings = new HashSet<>(leader.settings().keySet());
         meanings.addAll(member.settings().keySet());

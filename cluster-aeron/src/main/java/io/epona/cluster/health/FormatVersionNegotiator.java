@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds the highest effects version that all members support. Only the responses of one round count: a member that is
- * down may come back with an older build than it advertised before. For one thread.
+ * down may have been downgraded, so it counts as supporting only the floor. For one thread.
  */
 final class FormatVersionNegotiator {
     private static final Logger LOGGER = LoggerFactory.getLogger(FormatVersionNegotiator.class);
@@ -34,7 +34,7 @@ final class FormatVersionNegotiator {
         reports.forEach(report -> versions.put(report.node(), report.format().supported()));
         versions.put(settings.node(), EffectsSchemaVersions.SUPPORTED);
         for (int node = 0; node < settings.members().size(); node++) {
-            int supported = versions.getOrDefault(node, EffectsSchemaVersions.BASELINE);
+            int supported = versions.getOrDefault(node, EffectsSchemaVersions.FLOOR);
             if (supported < EffectsSchemaVersions.SUPPORTED) {
                 (versions.containsKey(node) ? older : missing)
                         .add(settings.members().get(node).text());

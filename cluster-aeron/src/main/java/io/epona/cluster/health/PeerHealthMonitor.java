@@ -162,6 +162,9 @@ public final class PeerHealthMonitor implements AutoCloseable {
             return;
         }
         ClusterParticipation membership = current.get();
+        if (!membership.checkReleases()) {
+            return;
+        }
         if (own.role() == Role.LEADER && membership.member().activeEffectsVersion() < EffectsSchemaVersions.SUPPORTED) {
             membership.member().onCommonEffectsVersion(formats.commonVersion(reports));
         }

@@ -140,7 +140,7 @@ final class BootstrapCopier {
         }
 
         @Override
-        public void finish(PeerConnection.CopyProgress progress) throws IOException {
+        public void finish() throws IOException {
             if (isFinal) {
                 bootstrap.complete(status.incarnation());
             }

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 
 /**
@@ -30,12 +29,8 @@ public final class BootstrapNetworkCheck {
         this.peers = peers;
     }
 
-    /**
-     * Blocks while the nodes probe each other, and returns the first problem.
-     *
-     * @param warnings gets a line if a node's release cannot take part
-     */
-    public Optional<String> run(Consumer<String> warnings) {
+    /** Blocks while the nodes probe each other, and returns the first problem. */
+    public Optional<String> run() {
         Map<Integer, MemberEndpoints> others =
                 settings.peers(settings.membership().current());
         Map<Integer, PeerConnection> calls = new HashMap<>();
@@ -44,10 +39,7 @@ public final class BootstrapNetworkCheck {
             for (int node : others.keySet()) {
                 asked = node;
                 calls.put(node, peers.connect(others.get(node)));
-                if (!calls.get(node).openUdpPorts()) {
-                    warnings.accept("node " + node + " runs an earlier release, so the UDP ports are not checked");
-                    return Optional.empty();
-                }
+                calls.get(node).openUdpPorts();
             }
             for (int node : others.keySet()) {
                 asked = node;

@@ -65,7 +65,7 @@ public final class BootstrapProgress {
         do {
             startNs = System.nanoTime();
             target = next;
-            for (List<String> waits = waits(target, report); !waits.isEmpty(); waits = waits(target, report)) {
+            for (List<String> waits = waits(target); !waits.isEmpty(); waits = waits(target)) {
                 if (System.nanoTime() - reportDueNs >= 0) {
                     reportDueNs = System.nanoTime() + REPORT_INTERVAL_NS;
                     waits.forEach(report);
@@ -88,18 +88,20 @@ public final class BootstrapProgress {
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
-    private List<String> waits(List<Long> target, Consumer<String> report) throws IOException {
+    private List<String> waits(List<Long> target) throws IOException {
         List<String> copying = waitsForCopies(target);
         if (!copying.isEmpty() || isNetworkChecked) {
             return copying;
         }
-        Optional<String> problem = network.run(report);
+        Optional<String> problem = network.run();
         isNetworkChecked = problem.isEmpty();
         return problem.stream().toList();
     }
 
     private List<String> waitsForCopies(List<Long> target) throws IOException {
-        for (NodeStatusReport other : peers.poll(NodeStatusReport.Query.NONE)) {
+        List<NodeStatusReport> others = peers.poll(NodeStatusReport.Query.NONE);
+        peers.requireNoOldMember();
+        for (NodeStatusReport other : others) {
             if (other.state().phase().hasPast()
                     || other.isParticipating()
                     || other.state().journalId() != ResyncJournalFile.NO_JOURNAL) {
@@ -115,21 +117,18 @@ public final class BootstrapProgress {
     }
 
     private Optional<String> waitFor(MemberEndpoints member, List<Long> target) {
-        Optional<BootstrapStatus> status;
+        BootstrapStatus status;
         try (PeerConnection call = peers.connect(member)) {
             status = call.bootstrapStatus();
         } catch (IOException e) {
             return Optional.of("does not respond: member=" + member.text() + " cause=" + FileErrors.describe(e));
         }
-        if (status.isEmpty()) {
-            return Optional.of("runs an earlier release; upgrade it");
-        } else if (status.get().incarnation() != incarnation) {
+        if (status.incarnation() != incarnation) {
             return Optional.of("has not connected to this one yet");
-        } else if (!status.get().problem().isEmpty()) {
-            return Optional.of("cannot copy, and tries again: " + status.get().problem());
+        } else if (!status.problem().isEmpty()) {
+            return Optional.of("cannot copy, and tries again: " + status.problem());
         }
-        long left =
-                target.stream().filter(start -> start > status.get().position()).count();
+        long left = target.stream().filter(start -> start > status.position()).count();
         return left == 0 ? Optional.empty() : Optional.of("copies: segmentsLeft=" + left);
     }
 }

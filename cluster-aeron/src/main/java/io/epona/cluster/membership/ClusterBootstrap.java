@@ -46,10 +46,7 @@ final class ClusterBootstrap {
 
     /** How far a node without a journal has come. */
     enum Outcome {
-        /**
-         * This bootstrap does not apply: either no node has a journal, or the origin runs an earlier build, whose
-         * journal can only be copied in one piece.
-         */
+        /** This bootstrap does not apply, since no node has a journal. */
         UNUSED,
         COPYING,
         /**
@@ -105,18 +102,13 @@ final class ClusterBootstrap {
         });
     }
 
-    private void onOrigin(NodeStatusReport origin, Optional<BootstrapStatus> source, Handler<Outcome> onEnd)
-            throws IOException {
-        if (source.isEmpty()) {
-            onEnd.accept(Outcome.UNUSED);
-            return;
-        }
-        Stage stage = source.get().stage();
+    private void onOrigin(NodeStatusReport origin, BootstrapStatus source, Handler<Outcome> onEnd) throws IOException {
+        Stage stage = source.stage();
         if (stage == Stage.MEMBER && bootstrap.completedIncarnation().isPresent()) {
             directory.installBootstrap();
             onEnd.accept(Outcome.INSTALLED);
         } else if (stage == Stage.OPEN || stage == Stage.CLOSED) {
-            copier.update(settings.members().get(origin.node()), source.get(), () -> onEnd.accept(Outcome.COPYING));
+            copier.update(settings.members().get(origin.node()), source, () -> onEnd.accept(Outcome.COPYING));
         } else {
             onEnd.accept(stage == Stage.MEMBER ? Outcome.COPY_LOST : Outcome.COPYING);
         }
@@ -125,7 +117,8 @@ final class ClusterBootstrap {
     /** Whether another node has a complete copy of this one's journal as it is now. Blocks. */
     boolean isCopiedBy(NodeStatusReport other) {
         try {
-            Optional<BootstrapStatus> copy = ask(other).filter(status -> status.incarnation() == incarnation);
+            Optional<BootstrapStatus> copy =
+                    Optional.of(ask(other)).filter(status -> status.incarnation() == incarnation);
             copy.map(BootstrapStatus::problem)
                     .filter(problem -> !problem.isEmpty() && problemLogger.isDue(problem))
                     .ifPresent(problem -> LOGGER.warn(
@@ -139,7 +132,7 @@ final class ClusterBootstrap {
         }
     }
 
-    private Optional<BootstrapStatus> ask(NodeStatusReport other) throws IOException {
+    private BootstrapStatus ask(NodeStatusReport other) throws IOException {
         try (PeerConnection call = peers.connect(settings.members().get(other.node()))) {
             return call.bootstrapStatus();
         }

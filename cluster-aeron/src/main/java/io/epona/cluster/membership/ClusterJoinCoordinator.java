@@ -3,7 +3,6 @@ package io.epona.cluster.membership;
 import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.broker.replica.OfflineReplicationApplier;
 import io.epona.broker.replica.ResyncJournalFile;
-import io.epona.broker.replica.ResyncPinnedJournal;
 import io.epona.cluster.base.ChangedConditionLogger;
 import io.epona.cluster.base.ClusterNodeCounters;
 import io.epona.cluster.base.MemberEndpoints;
@@ -13,7 +12,6 @@ import io.epona.cluster.base.NodeDiskBudget;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.files.RecordedMembers;
-import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.log.RaftLogExtent;
 import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.cluster.peer.BootstrapStatus;
@@ -76,7 +74,6 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
     private volatile Phase phase;
     private volatile long journalId;
     private volatile boolean isResyncing;
-    private volatile boolean isOrigin;
     private volatile boolean isClaimed;
 
     /**
@@ -168,18 +165,6 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
         return bootstrap.status(isClaimed ? Stage.MEMBER : unclaimed);
     }
 
-    /**
-     * Pins the journal from which a new cluster starts, so that nodes of an earlier build can copy it in one piece.
-     * Any thread.
-     */
-    public ResyncPinnedFiles pinOrigin() throws IOException {
-        if (!isOrigin) {
-            throw new IOException("node has no files to give");
-        }
-        return ResyncPinnedFiles.of(
-                new ResyncPinnedJournal(ResyncJournalFile.ofJournal(directory.journal(), Long.MAX_VALUE), () -> true));
-    }
-
     /** Whether the node may open its journal. */
     public boolean isAdmitted() {
         return lifecycle.state() == NodeState.ADMITTED;
@@ -209,6 +194,7 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
     }
 
     private void onReports(List<NodeStatusReport> others) throws IOException {
+        peers.requireNoOldMember();
         boolean isNewCluster = !directory.isMember()
                 && !hasCommittedMembers()
                 && peers.otherDirectories().isEmpty()
@@ -443,8 +429,6 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
                     others,
                     lifecycle.nowNs() - startNs < FIRST_START_NS ? Level.INFO : Level.WARN);
             pollAgain(NEW_CLUSTER_PAUSE_NS);
-        } else if (origin.isPresent() && journalId == ResyncJournalFile.NO_JOURNAL) {
-            copyOrigin(origin.get(), others);
         } else if (origin.isPresent() && origin.get().state().journalId() != journalId) {
             throw new IOException(
                     "nodes have the messages of different brokers, at most one may have some: cluster.node="
@@ -456,32 +440,15 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
         }
     }
 
-    private void copyOrigin(NodeStatusReport origin, List<NodeStatusReport> others) {
-        if (origin.state().phase() != Phase.READY) {
-            pollAgain(NEW_CLUSTER_PAUSE_NS);
-            return;
-        }
-        resync.copyOrigin(origin, isCopied -> {
-            if (isCopied) {
-                journalId = ResyncJournalFile.journalId(directory.journal());
-                becomeReady(others);
-            } else {
-                pollAgain(NEW_CLUSTER_PAUSE_NS);
-            }
-        });
-    }
-
     /**
      * Reports this node as ready to form a new cluster, and admits it once all others are ready. Only reports that were
      * requested after this node became ready count.
      */
     private void becomeReady(List<NodeStatusReport> others) {
-        isOrigin = journalId != ResyncJournalFile.NO_JOURNAL;
         boolean wasReady = phase == Phase.READY;
         phase = Phase.READY;
         lifecycle.start(() -> wasReady && others.stream().allMatch(this::isReady), areReady -> {
             if (areReady) {
-                isOrigin = false;
                 directory.claimForNewCluster();
                 onClaimed();
                 admit(Phase.READY);
@@ -492,7 +459,9 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
     }
 
     private boolean isReady(NodeStatusReport other) {
-        boolean needsCopy = isOrigin && other.state().journalId() != journalId && !other.isParticipating();
+        boolean needsCopy = journalId != ResyncJournalFile.NO_JOURNAL
+                && other.state().journalId() != journalId
+                && !other.isParticipating();
         return needsCopy ? bootstrap.isCopiedBy(other) : other.state().phase() == Phase.READY;
     }
 

@@ -9,6 +9,7 @@ import io.epona.broker.replica.NodeResyncReason;
 import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ResyncPinnedJournal;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.cluster.base.ChangedConditionLogger;
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.base.Membership;
@@ -88,7 +89,7 @@ public final class ClusterParticipation {
         this.peers = peers;
         this.raft = raft;
         this.member = member;
-        applier = new CommittedEventApplier(lifecycle, settings, peers, member, logPosition, onElected);
+        applier = new CommittedEventApplier(lifecycle, settings, peers, member, logPosition, this::mayLead, onElected);
         scanner = new ReplicaCorruptionScanner(settings, directory, this::status, member.scrubRate(), lifecycle::nowNs);
         lifecycle.after(0, this::begin);
     }
@@ -130,7 +131,7 @@ public final class ClusterParticipation {
 
     /** The node's view of replication to the other members; empty while Aeron is not running. */
     Optional<ReplicationStatus> replication() {
-        return status().map(own -> own.replication(settings.node(), peers::echoesProbes, lifecycle.nowNs()));
+        return status().map(own -> own.replication(settings.node(), lifecycle.nowNs()));
     }
 
     /** Whether committed entries wait for the journal, so that the log stands still for a local reason. */
@@ -238,6 +239,35 @@ public final class ClusterParticipation {
     public void resync(NodeResyncRequiredException cause) {
         directory.requireResync(cause);
         lifecycle.wake();
+    }
+
+    /**
+     * Ends the node if the last poll has found a member that is too old, and returns false. That member may have been
+     * started after this node's admission. Once the floor is active, it only counts as missing: it stops by itself at
+     * the activation, and must not take the upgraded cluster down.
+     */
+    public boolean checkReleases() {
+        try {
+            if (isBelowFloor()) {
+                peers.requireNoOldMember();
+            }
+            return true;
+        } catch (IOException e) {
+            fail(e);
+            return false;
+        }
+    }
+
+    private boolean isBelowFloor() {
+        return member.activeEffectsVersion() < EffectsSchemaVersions.FLOOR;
+    }
+
+    /** A leader that is about to activate the floor polls first, because an old member may just have elected it. */
+    private boolean mayLead() {
+        if (isBelowFloor()) {
+            peers.poll(NodeStatusReport.Query.NONE);
+        }
+        return checkReleases();
     }
 
     /** Ends the node for good. */

@@ -14,6 +14,7 @@ import io.epona.cluster.raft.AeronNodeLifecycle;
 import io.epona.cluster.raft.RaftCommittedEventQueue;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +34,7 @@ final class CommittedEventApplier {
     private final NodeSettings settings;
     private final PeerStatusPoller peers;
     private final Agreement.Member member;
+    private final BooleanSupplier mayLead;
     private final Runnable onElected;
     private final byte[] joined = new byte[JOINED_LENGTH];
     private RaftSnapshotPolicy snapshotPolicy;
@@ -60,12 +62,14 @@ final class CommittedEventApplier {
             PeerStatusPoller peers,
             Agreement.Member member,
             long logPosition,
+            BooleanSupplier mayLead,
             Runnable onElected) {
         this.lifecycle = lifecycle;
         this.settings = settings;
         this.peers = peers;
         this.member = member;
         this.logPosition = logPosition;
+        this.mayLead = mayLead;
         this.onElected = onElected;
         syncedLogPosition = logPosition;
         trimDueNs = lifecycle.nowNs();
@@ -148,7 +152,7 @@ final class CommittedEventApplier {
     }
 
     private void begin(AeronNodeLifecycle current, RaftCommittedEventQueue.Term term) {
-        boolean isLeader = term.number() == current.leaderTerm();
+        boolean isLeader = term.number() == current.leaderTerm() && mayLead.getAsBoolean();
         member.onTerm(term.number(), isLeader);
         leadingTerm = isLeader ? term.number() : AeronNodeLifecycle.NOT_LEADER;
         if (isLeader) {

@@ -35,7 +35,7 @@ final class FileCopier<F> {
         }
 
         /** The pass is done with all files. */
-        void finish(PeerConnection.CopyProgress progress) throws IOException;
+        void finish() throws IOException;
     }
 
     FileCopier(NodeLifecycle lifecycle, Source<F> source, CopyTarget<F> target, PeerConnection.CopyProgress progress) {
@@ -83,7 +83,7 @@ final class FileCopier<F> {
                 return false;
             }
         }
-        source.finish(progress);
+        source.finish();
         return true;
     }
 }

@@ -1,6 +1,5 @@
 package io.epona.cluster.membership;
 
-import io.epona.broker.replica.ClusterView.Role;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.membership.NodeLifecycle.Handler;
 import io.epona.cluster.peer.NodeJoinState;
@@ -80,12 +79,7 @@ final class LeaderConfirmation {
         }
     }
 
-    /**
-     * Whether a node is healthy and in the leader's term. A follower of an earlier build reports no term, and is
-     * assumed to be in it.
-     */
     private boolean isInTerm(NodeStatusReport other) {
-        return other.role().isHealthy()
-                && (other.state().term() == leader.term() || other.log() == null && other.role() == Role.FOLLOWER);
+        return other.role().isHealthy() && other.state().term() == leader.term();
     }
 }

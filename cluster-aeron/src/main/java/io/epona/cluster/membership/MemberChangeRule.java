@@ -26,15 +26,6 @@ import java.util.stream.Stream;
  * <p>Immutable, and without effects.
  */
 public final class MemberChangeRule {
-    /**
-     * The first effects version that allows online changes of the members. Earlier builds ignore memberships, and
-     * cannot join once this version is active.
-     */
-    private static final int MIN_EFFECTS_VERSION = 21;
-
-    /** Releases with an earlier effects version cannot read a membership with learners. */
-    private static final int LEARNER_EFFECTS_VERSION = 22;
-
     private final Membership current;
     private final MemberList members;
     private final Set<Integer> healthy;
@@ -76,46 +67,31 @@ public final class MemberChangeRule {
                     "a change replaces one member, or adds or removes members at the end of the list: members="
                             + members + " target=" + target);
         }
-        return lackOfLearners(target).or(() -> lackOfQuorum(target, healthy::contains));
+        return lackOfQuorum(target, healthy::contains);
     }
 
-    /**
-     * Returns a rejection if the change needs learners, and the active effects version has none. Without learners, a
-     * new machine may only replace an unhealthy member.
-     */
-    private Optional<String> lackOfLearners(MemberList target) {
-        boolean needsLearners = newNodes(target).anyMatch(node -> node >= members.size() || healthy.contains(node));
-        return needsLearners && effectsVersion < LEARNER_EFFECTS_VERSION
-                ? Optional.of("only a failed member can get a new machine while a node may run an older release;"
-                        + " finish the upgrade: effectsVersion=" + effectsVersion + " needed="
-                        + LEARNER_EFFECTS_VERSION)
-                : Optional.empty();
+    /** Returns a rejection if a member runs a release that cannot read the active effects version; otherwise empty. */
+    static Optional<String> olderRelease(ClusterView view) {
+        int active = view.self().activeEffectsVersion();
+        List<Integer> older = view.members().stream()
+                .filter(member -> member.role() != Role.UNREACHABLE && member.supportedEffectsVersion() < active)
+                .map(ClusterView.Member::node)
+                .toList();
+        return older.isEmpty()
+                ? Optional.empty()
+                : Optional.of("members cannot change while a node may run an older release; upgrade it: nodes=" + older
+                        + " effectsVersion=" + active);
     }
 
     /** The version that begins a change to an accepted target, or a cancellation. */
     public Membership begin(MemberList target, long clusterId) {
-        return newNodes(target).findAny().isPresent() && effectsVersion >= LEARNER_EFFECTS_VERSION
+        return newNodes(target).findAny().isPresent()
                 ? current.withLearners(target, clusterId)
                 : current.withTarget(target, clusterId);
     }
 
     private IntStream newNodes(MemberList target) {
         return IntStream.range(0, target.size()).filter(node -> !stays(node, target));
-    }
-
-    /** Returns a rejection if a member may run a release that is too old for a change; otherwise empty. */
-    static Optional<String> olderRelease(ClusterView view) {
-        int active = view.self().activeEffectsVersion();
-        int needed = Math.max(active, MIN_EFFECTS_VERSION);
-        List<Integer> older = view.members().stream()
-                .filter(member ->
-                        member.role() == Role.UNREACHABLE ? active < needed : member.supportedEffectsVersion() < needed)
-                .map(ClusterView.Member::node)
-                .toList();
-        return active == needed && older.isEmpty()
-                ? Optional.empty()
-                : Optional.of("members cannot change while a node may run an older release; upgrade or start it: nodes="
-                        + older + " effectsVersion=" + active + " needed=" + needed);
     }
 
     /**

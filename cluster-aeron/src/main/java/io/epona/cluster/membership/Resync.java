@@ -1,6 +1,5 @@
 package io.epona.cluster.membership;
 
-import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.NodeResyncReason;
 import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.cluster.base.ChangedConditionLogger;
@@ -150,15 +149,6 @@ final class Resync implements AutoCloseable {
         awaitExpiry();
     }
 
-    /**
-     * Copies the whole journal from which a new cluster starts, if the node that has it runs an earlier build. The
-     * handler learns whether the copy has succeeded.
-     */
-    void copyOrigin(NodeStatusReport origin, Handler<Boolean> handler) {
-        onEnd = handler;
-        copy(origin, copied -> install(directory::acceptJournal));
-    }
-
     private void awaitExpiry() {
         lifecycle.enter(NodeState.EXPIRING);
         lifecycle.at(expiredNs, () -> lifecycle.start(() -> peers.poll(DISK_USAGE), this::copyWithLeader));
@@ -181,18 +171,13 @@ final class Resync implements AutoCloseable {
         }
     }
 
-    /**
-     * Whether a node is up to date with the leader, and so can be the source. A node of an earlier build qualifies
-     * only as a follower, where it reports no term, because it serves no files as the leader.
-     */
+    /** Whether a node is up to date with the leader, and so can be the source. */
     private static boolean keepsUp(NodeStatusReport other, NodeStatusReport leader) {
         if (other != leader && leader.replication().isLagging(other.node())) {
             return false;
         }
-        return other.log() == null
-                ? other.role() == Role.FOLLOWER
-                : other.role().isHealthy()
-                        && other.state().term() == leader.state().term();
+        return other.role().isHealthy()
+                && other.state().term() == leader.state().term();
     }
 
     private long room() {

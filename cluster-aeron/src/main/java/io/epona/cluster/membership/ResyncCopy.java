@@ -39,9 +39,7 @@ final class ResyncCopy implements FileCopier.Source<String>, AutoCloseable {
     private final MemberEndpoints member;
     private PeerConnection connection;
 
-    /**
-     * The files that the source has pinned; empty until it has listed them, and always if it runs an earlier build.
-     */
+    /** The files that the source has pinned; empty until it has listed them. */
     private Optional<PeerConnection.PinnedFiles> pinned = Optional.empty();
 
     private long logEnd;
@@ -84,8 +82,8 @@ final class ResyncCopy implements FileCopier.Source<String>, AutoCloseable {
     @Override
     public List<String> list() throws IOException {
         connection = peers.connect(member);
-        pinned = connection.pin();
-        return pinned.map(PeerConnection.PinnedFiles::names).orElse(List.of());
+        pinned = Optional.of(connection.pin());
+        return pinned.get().names();
     }
 
     @Override
@@ -94,20 +92,11 @@ final class ResyncCopy implements FileCopier.Source<String>, AutoCloseable {
         return true;
     }
 
-    /**
-     * Releases the source's files. A source of an earlier build has listed none, so all its files are fetched here,
-     * in one response.
-     */
+    /** Releases the source's files. */
     @Override
-    public void finish(PeerConnection.CopyProgress progress) throws IOException {
-        if (pinned.isPresent()) {
-            connection.release();
-            logEnd = pinned.get().logEnd();
-        } else {
-            connection.close();
-            connection = peers.connect(member);
-            logEnd = connection.fetchAll(draft, progress);
-        }
+    public void finish() throws IOException {
+        connection.release();
+        logEnd = pinned.orElseThrow().logEnd();
         close();
     }
 

@@ -50,7 +50,7 @@ public final class ClusterIdentity {
      * Sets the sources of this node's identity.
      *
      * @param id is 0 while it is not known
-     * @param canAllReadStamps whether no member can run a release that would drop a stamped consensus message
+     * @param canAllReadStamps whether the active effects version has stamped consensus messages
      */
     public void follow(LongSupplier id, BooleanSupplier canAllReadStamps) {
         clusterId = id;

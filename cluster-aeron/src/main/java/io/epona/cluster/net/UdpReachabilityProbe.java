@@ -16,7 +16,7 @@ import java.util.Arrays;
  * answers it with a short echo, and its system rejects it on a closed port.
  */
 public final class UdpReachabilityProbe {
-    /** The length of a probe without padding, the only one that earlier builds answer. */
+    /** The length of a probe without padding. */
     public static final int MIN_LENGTH = 16;
 
     private static final byte[] PROBE = "EPONA-UDP-PROBE?".getBytes(StandardCharsets.US_ASCII);

@@ -211,7 +211,7 @@ public final class ClusterNode implements PeerRequestServer.Node, PeerHealthMoni
                         query.wantsDiskUsage()
                                 ? directory.diskUsage()
                                 : healthMonitor.disk().usage()),
-                raft.map(status -> status.replication(settings.node(), peers::echoesProbes, host.nanoTime()))
+                raft.map(status -> status.replication(settings.node(), host.nanoTime()))
                         .orElse(ReplicationStatus.NONE));
     }
 
@@ -276,7 +276,10 @@ public final class ClusterNode implements PeerRequestServer.Node, PeerHealthMoni
     @Override
     public ResyncPinnedFiles pin() throws IOException {
         ClusterParticipation current = membership;
-        return current == null ? coordinator.pinOrigin() : current.pin();
+        if (current == null) {
+            throw new IOException("node has no files to give");
+        }
+        return current.pin();
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.epona.cluster.peer;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
-import java.util.Optional;
 
 /**
  * A node's progress in bootstrapping a cluster from the journal of one node, the <em>origin</em>.
@@ -14,7 +13,7 @@ import java.util.Optional;
  * @param problem why its last attempt to copy has failed, or an empty string
  */
 public record BootstrapStatus(Stage stage, long incarnation, long position, String problem) {
-    /** Starts the response. It tells this format from that of an earlier build, which starts with a node number. */
+    /** Starts the response. */
     private static final int MAGIC = 0x53454544;
 
     /** The node's stage in the bootstrap. The ordinals are sent to other nodes. */
@@ -38,15 +37,12 @@ public record BootstrapStatus(Stage stage, long incarnation, long position, Stri
         out.writeUTF(problem);
     }
 
-    /** Decodes a status. Returns empty if the peer runs an earlier build, which has none. */
-    static Optional<BootstrapStatus> read(DataInput in) throws IOException {
-        if (in.readInt() != MAGIC) {
-            return Optional.empty();
-        }
+    static BootstrapStatus read(DataInput in) throws IOException {
+        PeerConnection.expect(MAGIC, in);
         int stage = in.readUnsignedByte();
         if (stage >= Stage.values().length) {
             throw new IOException("unknown stage of a node: stage=" + stage);
         }
-        return Optional.of(new BootstrapStatus(Stage.values()[stage], in.readLong(), in.readLong(), in.readUTF()));
+        return new BootstrapStatus(Stage.values()[stage], in.readLong(), in.readLong(), in.readUTF());
     }
 }

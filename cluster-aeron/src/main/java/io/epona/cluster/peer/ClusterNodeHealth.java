@@ -28,19 +28,15 @@ public record ClusterNodeHealth(
         String reloadError,
         String failingJobs,
         String sendErrors) {
-    /** For a node that reports no health; it is assumed to be healthy. */
+    /** For a node that has not measured its health yet; it is assumed to be healthy. */
     public static final ClusterNodeHealth UNKNOWN = new ClusterNodeHealth(false, 0, 0, Map.of(), "", "", "");
 
-    /** Distinguishes this response from an earlier build's, which starts with a node number. */
     private static final int MAGIC = 0x4845414C;
 
-    /**
-     * Earlier builds read no further field, so the error is sent as the key of a setting. They log it as a
-     * difference.
-     */
+    /** The format has no further field, so the error is sent as the key of a setting. */
     private static final String RELOAD_ERROR = "reloadError: ";
 
-    /** Likewise starts a key. With a hash of 0, earlier builds see no difference. */
+    /** Likewise starts a key, whose hash is 0. */
     private static final String SYNC_MICROS = "syncMicros ";
 
     /** Likewise. */
@@ -89,9 +85,7 @@ public record ClusterNodeHealth(
     }
 
     static ClusterNodeHealth read(DataInput in) throws IOException {
-        if (in.readInt() != MAGIC) {
-            return UNKNOWN;
-        }
+        PeerConnection.expect(MAGIC, in);
         boolean isFull = in.readBoolean();
         long usableSpace = in.readLong();
         Map<String, Integer> settings = new LinkedHashMap<>();

@@ -3,7 +3,6 @@ package io.epona.cluster.peer;
 import io.epona.cluster.base.MemberList;
 import io.epona.cluster.files.RecordedMembers;
 import io.epona.cluster.log.RaftLogExtent;
-import io.epona.cluster.log.RaftVoteFile;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -26,7 +25,7 @@ public record MemberListReport(
         RaftState raftState,
         RaftLogExtent log,
         long vote) {
-    /** Starts the response. It tells this format from that of an earlier build, which starts with a node number. */
+    /** Starts the response. */
     private static final int MAGIC = 0x4D454D42;
 
     /** How far a node's Raft log and vote can be trusted. */
@@ -58,38 +57,19 @@ public record MemberListReport(
     }
 
     static MemberListReport read(DataInput in) throws IOException {
-        int first = in.readInt();
+        PeerConnection.expect(MAGIC, in);
         try {
-            return first != MAGIC
-                    ? ofEarlierRelease(NodeJoinState.read(first, in))
-                    : new MemberListReport(
-                            in.readInt(),
-                            in.readLong(),
-                            MemberList.parse(in.readUTF()),
-                            in.readBoolean(),
-                            RecordedMembers.parse(in.readUTF()).orElse(null),
-                            RaftState.valueOf(in.readUTF()),
-                            in.readBoolean() ? new RaftLogExtent(in.readLong(), in.readLong(), in.readLong()) : null,
-                            in.readLong());
+            return new MemberListReport(
+                    in.readInt(),
+                    in.readLong(),
+                    MemberList.parse(in.readUTF()),
+                    in.readBoolean(),
+                    RecordedMembers.parse(in.readUTF()).orElse(null),
+                    RaftState.valueOf(in.readUTF()),
+                    in.readBoolean() ? new RaftLogExtent(in.readLong(), in.readLong(), in.readLong()) : null,
+                    in.readLong());
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new IOException("node reports an unreadable member list: cause=" + e.getMessage(), e);
         }
-    }
-
-    /**
-     * Builds the report for a node of an earlier build. It counts as participating if it has data, because it starts
-     * with any member list.
-     */
-    public static MemberListReport ofEarlierRelease(NodeJoinState state) {
-        boolean hasPast = state.phase().hasPast();
-        return new MemberListReport(
-                state.node(),
-                0,
-                MemberList.ofDescription(state.members()),
-                hasPast,
-                null,
-                hasPast ? RaftState.INTACT : RaftState.EMPTY,
-                null,
-                RaftVoteFile.NONE);
     }
 }

@@ -25,7 +25,7 @@ public record MembershipReport(
         int effectsVersion,
         MemberList configured,
         StorageReport storage) {
-    /** Starts the response. It tells this format from that of an earlier build, which starts with a node number. */
+    /** Starts the response. */
     private static final int MAGIC = 0x45504F43;
 
     /** All that the node has for the present and the future members. */
@@ -46,9 +46,7 @@ public record MembershipReport(
     }
 
     static MembershipReport read(DataInput in) throws IOException {
-        if (in.readInt() != MAGIC) {
-            throw new IOException("node runs an earlier release");
-        }
+        PeerConnection.expect(MAGIC, in);
         try {
             return new MembershipReport(
                     in.readInt(),

@@ -11,9 +11,9 @@ import java.io.IOException;
  *
  * @param members its {@code cluster.members}
  * @param journalId of its journal, 0 if there is none
- * @param term see {@link ClusterView.Member#term}; an earlier build reports it only as the leader
+ * @param term see {@link ClusterView.Member#term}
  * @param logPosition see {@link ClusterView.Member#logPosition}
- * @param logStart where its Raft log begins; an earlier build reports it only as the leader
+ * @param logStart where its Raft log begins
  */
 public record NodeJoinState(
         int node, String members, Phase phase, long journalId, long term, long logPosition, long logStart) {

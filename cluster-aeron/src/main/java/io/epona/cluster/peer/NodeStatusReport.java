@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.stream.Stream;
 
 /**
- * The status that a node reports to its peers. For a node of an earlier build it is assembled from three responses.
+ * The status that a node reports to its peers.
  *
  * @param role as Raft has it, so never {@link Role#LAGGING}
  * @param clusterId 0 if it has none yet
@@ -26,7 +26,7 @@ public record NodeStatusReport(
         String alarm,
         Details details,
         ReplicationStatus replication) {
-    /** Starts the response. It tells this format from that of an earlier build, which starts with a node number. */
+    /** Starts the response. */
     static final int MAGIC = 0x52455054;
 
     /**
@@ -50,16 +50,6 @@ public record NodeStatusReport(
         public static final Details NONE = new Details(Long.MAX_VALUE, 0);
     }
 
-    public static NodeStatusReport ofEarlierRelease(
-            NodeJoinState state, ClusterNodeHealth health, NodeFormatVersions format) {
-        Role role = switch (state.phase()) {
-            case LEADS -> Role.LEADER;
-            case FOLLOWS -> health.isFull() ? Role.DISK_FULL : Role.FOLLOWER;
-            case NEW, READY -> Role.STARTING;
-        };
-        return new NodeStatusReport(state, health, format, role, 0, null, "", Details.NONE, ReplicationStatus.NONE);
-    }
-
     public int node() {
         return state.node();
     }
@@ -69,8 +59,7 @@ public record NodeStatusReport(
         return role.isHealthy() || role == Role.ELECTING;
     }
 
-    /** @param hasReplication whether the caller has sent {@link PeerRequestServer#ASK_REPLICATION} */
-    void write(DataOutput out, boolean hasReplication) throws IOException {
+    void write(DataOutput out) throws IOException {
         out.writeInt(MAGIC);
         state.write(out);
         health.write(out);
@@ -86,13 +75,11 @@ public record NodeStatusReport(
         out.writeUTF(alarm);
         out.writeLong(details.termEnd());
         out.writeLong(details.diskUsage());
-        if (hasReplication) {
-            replication.write(out);
-        }
+        replication.write(out);
     }
 
-    /** Reads what follows the {@link #MAGIC}. */
-    static NodeStatusReport read(DataInput in, boolean hasReplication) throws IOException {
+    static NodeStatusReport read(DataInput in) throws IOException {
+        PeerConnection.expect(MAGIC, in);
         return new NodeStatusReport(
                 NodeJoinState.read(in.readInt(), in),
                 ClusterNodeHealth.read(in),
@@ -102,7 +89,7 @@ public record NodeStatusReport(
                 in.readBoolean() ? new RaftLogExtent(in.readLong(), in.readLong(), in.readLong()) : null,
                 in.readUTF(),
                 new Details(in.readLong(), in.readLong()),
-                hasReplication ? ReplicationStatus.read(in) : ReplicationStatus.NONE);
+                ReplicationStatus.read(in));
     }
 
     /** A role of a later release counts as one that does not participate. */

@@ -6,28 +6,26 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.clock.PeerClockPoller;
 import io.epona.cluster.files.BootstrapFile;
-import io.epona.cluster.files.CopyTarget;
 import io.epona.cluster.net.ClusterDatagramCipher;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.journal.disk.PrivateFileModes;
-import io.epona.logging.FileErrors;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
+import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;
+import java.net.ProtocolException;
 import java.net.Socket;
 import java.net.SocketException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,13 +39,11 @@ public final class PeerConnection implements PeerClockPoller.Connection {
 
     private static final int FILES_TIMEOUT_MS = 10_000;
     private static final int MAX_FILES = 1_000_000;
-    private static final int CHUNK = 256 * 1024;
     private static final Pattern NAME = Pattern.compile("(journal|agreement|archive)/[A-Za-z0-9-][A-Za-z0-9.-]*");
 
     private final Socket socket;
     private final DataInputStream in;
     private final DataOutputStream out;
-    private boolean hasReplication;
 
     /** Receives the length of each copied chunk; may throw to stop the copy. */
     @FunctionalInterface
@@ -101,28 +97,29 @@ public final class PeerConnection implements PeerClockPoller.Connection {
     }
 
     /**
-     * Asks for the replication status in all reports. False from an earlier build, which has closed the connection.
+     * Prepares the connection for reports.
+     *
+     * @return the state with which a node has responded instead, if it is too old to know the request
      */
-    boolean requestReplication() throws IOException {
-        hasReplication = isReportMagic(request(PeerRequestServer.ASK_REPLICATION));
-        return hasReplication;
-    }
-
-    boolean hasReplication() {
-        return hasReplication;
-    }
-
-    private static boolean isReportMagic(DataInputStream response) throws IOException {
+    Optional<NodeJoinState> beginReports() throws IOException {
         try {
-            return response.readInt() == NodeStatusReport.MAGIC;
+            int first = request(PeerRequestServer.ASK_REPLICATION).readInt();
+            return first == NodeStatusReport.MAGIC ? Optional.empty() : Optional.of(NodeJoinState.read(first, in));
         } catch (SocketException e) {
-            // An earlier build does not read the query, so its close resets the connection.
-            return false;
+            // TLS 1.3 checks the caller's certificate after the caller has finished the handshake.
+            throw isEncrypted() ? new SSLException("it has rejected this node's certificate", e) : e;
         }
     }
 
-    /** Empty from an earlier build, which has closed the connection. Otherwise {@link #readKey} must follow. */
-    Optional<NodeStatusReport> report(NodeStatusReport.Query query, Optional<ClusterDatagramCipher> protection)
+    /** Reads the first word of a response. */
+    static void expect(int magic, DataInput response) throws IOException {
+        if (response.readInt() != magic) {
+            throw new ProtocolException("node gives an unknown response");
+        }
+    }
+
+    /** Requires {@link #beginReports}. On an encrypted connection, {@link #readKey} must follow. */
+    NodeStatusReport report(NodeStatusReport.Query query, Optional<ClusterDatagramCipher> protection)
             throws IOException {
         begin(PeerRequestServer.ASK_REPORT);
         out.writeLong(query.term());
@@ -131,7 +128,7 @@ public final class PeerConnection implements PeerClockPoller.Connection {
             protection.orElseThrow().writeKey(out);
         }
         out.flush();
-        return isReportMagic(in) ? Optional.of(NodeStatusReport.read(in, hasReplication)) : Optional.empty();
+        return NodeStatusReport.read(in);
     }
 
     /** Takes the key that follows a report on an encrypted connection. */
@@ -140,29 +137,25 @@ public final class PeerConnection implements PeerClockPoller.Connection {
     }
 
     @Override
-    public OptionalLong timeMs() throws IOException {
-        boolean isKnown = request(PeerRequestServer.ASK_CLOCK).readInt() == PeerRequestServer.CLOCK_MAGIC;
-        return isKnown ? OptionalLong.of(in.readLong()) : OptionalLong.empty();
+    public long timeMs() throws IOException {
+        expect(PeerRequestServer.CLOCK_MAGIC, request(PeerRequestServer.ASK_CLOCK));
+        return in.readLong();
     }
 
-    /** See {@link PeerRequestServer#ASK_ENTRY}. False from an earlier build. */
+    /** See {@link PeerRequestServer#ASK_ENTRY}. */
     boolean lacksEntryEndingAt(long position) throws IOException {
         socket.setSoTimeout(FILES_TIMEOUT_MS);
         begin(PeerRequestServer.ASK_ENTRY);
         out.writeLong(position);
         out.flush();
-        return in.readInt() == PeerRequestServer.ENTRY_MAGIC && in.readBoolean();
+        expect(PeerRequestServer.ENTRY_MAGIC, in);
+        return in.readBoolean();
     }
 
-    /**
-     * Pins the node's files until {@link #release} or the close. Empty from an earlier build, which has closed the
-     * connection.
-     */
-    public Optional<PinnedFiles> pin() throws IOException {
+    /** Pins the node's files until {@link #release} or the close. */
+    public PinnedFiles pin() throws IOException {
         socket.setSoTimeout(FILES_TIMEOUT_MS);
-        if (request(PeerRequestServer.ASK_PIN).readInt() != PeerRequestServer.PIN_MAGIC) {
-            return Optional.empty();
-        }
+        expect(PeerRequestServer.PIN_MAGIC, request(PeerRequestServer.ASK_PIN));
         int count = readFileCount(0);
         long logEnd = in.readLong();
         long length = 0;
@@ -171,7 +164,7 @@ public final class PeerConnection implements PeerClockPoller.Connection {
             names.add(readFileName());
             length += in.readLong();
         }
-        return Optional.of(new PinnedFiles(names, length, logEnd));
+        return new PinnedFiles(names, length, logEnd);
     }
 
     /** Copies a pinned file over an earlier copy, if there is one. */
@@ -183,25 +176,7 @@ public final class PeerConnection implements PeerClockPoller.Connection {
 
     /** @throws IOException if the pinned files have changed */
     public void release() throws IOException {
-        request(PeerRequestServer.ASK_RELEASE);
-        requireUnchanged();
-    }
-
-    /** Copies all files of an earlier build from their start, and returns how far they reach in the Raft log. */
-    public long fetchAll(CopyTarget<String> target, CopyProgress progress) throws IOException {
-        socket.setSoTimeout(FILES_TIMEOUT_MS);
-        request(PeerRequestServer.ASK_FILES);
-        int count = readFileCount(0);
-        long logEnd = in.readLong();
-        for (int i = 0; i < count; i++) {
-            receive(target.draftOf(readFileName()), progress);
-        }
-        requireUnchanged();
-        return logEnd;
-    }
-
-    private void requireUnchanged() throws IOException {
-        if (!in.readBoolean()) {
+        if (!request(PeerRequestServer.ASK_RELEASE).readBoolean()) {
             throw new IOException("its files have changed during the copy");
         }
     }
@@ -222,18 +197,17 @@ public final class PeerConnection implements PeerClockPoller.Connection {
         return name;
     }
 
-    /** Empty from an earlier build. */
-    public Optional<BootstrapStatus> bootstrapStatus() throws IOException {
+    public BootstrapStatus bootstrapStatus() throws IOException {
         return BootstrapStatus.read(request(PeerRequestServer.ASK_BOOTSTRAP));
     }
 
     /**
-     * Makes the node echo on its UDP ports until the close. False from an earlier build.
+     * Makes the node echo on its UDP ports until the close.
      *
      * @throws IOException if it cannot open them
      */
-    public boolean openUdpPorts() throws IOException {
-        return askUdp(PeerRequestServer.ASK_UDP_ECHO);
+    public void openUdpPorts() throws IOException {
+        askUdp(PeerRequestServer.ASK_UDP_ECHO);
     }
 
     /** Makes the node probe the UDP ports of the other members, and throws if one sends no echo. */
@@ -241,16 +215,13 @@ public final class PeerConnection implements PeerClockPoller.Connection {
         askUdp(PeerRequestServer.ASK_UDP_PROBE);
     }
 
-    private boolean askUdp(int code) throws IOException {
+    private void askUdp(int code) throws IOException {
         socket.setSoTimeout(FILES_TIMEOUT_MS);
-        if (request(code).readInt() != PeerRequestServer.UDP_MAGIC) {
-            return false;
-        }
+        expect(PeerRequestServer.UDP_MAGIC, request(code));
         String problem = in.readUTF();
         if (!problem.isEmpty()) {
             throw new IOException(problem);
         }
-        return true;
     }
 
     /** See {@link BootstrapFile#list}. */
@@ -282,24 +253,6 @@ public final class PeerConnection implements PeerClockPoller.Connection {
             blocks.describe(copy, out);
             out.flush();
             blocks.receive(in, copy, target, progress);
-        }
-    }
-
-    private void receive(Path path, CopyProgress progress) throws IOException {
-        long length = in.readLong();
-        PrivateFileModes.open(path, CREATE, WRITE).close();
-        try (OutputStream file = Files.newOutputStream(path)) {
-            byte[] chunk = new byte[CHUNK];
-            for (long left = length; left > 0; left -= Math.min(left, CHUNK)) {
-                int part = (int) Math.min(left, CHUNK);
-                in.readFully(chunk, 0, part);
-                try {
-                    file.write(chunk, 0, part);
-                } catch (IOException e) {
-                    throw FileErrors.of("write", path, e);
-                }
-                progress.onCopied(part, true);
-            }
         }
     }
 

@@ -21,15 +21,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The TCP port on which a node reports its state to the others and gives them its files. A request is {@link #MAGIC},
- * {@link #VERSION} and its code. Earlier builds respond to a code that they do not know as to {@link #ASK_STATE}.
- * Thread-safe.
+ * {@link #VERSION} and its code. The codes 1 to 3 are retired. Thread-safe.
  */
 public final class PeerRequestServer implements AutoCloseable {
     static final int MAGIC = 0x45504E44;
     static final int VERSION = 1;
-    static final int ASK_STATE = 1;
-    public static final int ASK_FILES = 2;
-    static final int ASK_HEALTH = 3;
     static final int ASK_FORMAT = 4;
 
     /** Exchanges the datagram keys too if it comes over TLS. The connection stays open for the next request. */
@@ -38,10 +34,7 @@ public final class PeerRequestServer implements AutoCloseable {
     /** A copy of this node's files has failed its verification. */
     public static final int ASK_SCRUB = 6;
 
-    /**
-     * Makes the following reports on this connection include the replication status. The response is a report's magic
-     * number.
-     */
+    /** Precedes the first {@link #ASK_REPORT} of a connection. The response is a report's magic number. */
     static final int ASK_REPLICATION = 7;
 
     /** The response is {@link #CLOCK_MAGIC} and the wall clock in milliseconds. The connection stays open. */
@@ -67,9 +60,9 @@ public final class PeerRequestServer implements AutoCloseable {
 
     /**
      * Pins the node's files while the connection stays open. The response is {@link #PIN_MAGIC}, their count, the end
-     * of the Raft log, and each name and length. Earlier builds know only {@link #ASK_FILES}, which cannot resume.
+     * of the Raft log, and each name and length.
      */
-    static final int ASK_PIN = 14;
+    public static final int ASK_PIN = 14;
 
     /** Followed by the name of a pinned file. The response is its {@link ChangedBlocks}. */
     static final int ASK_PINNED_FILE = 15;
@@ -96,10 +89,6 @@ public final class PeerRequestServer implements AutoCloseable {
     static final int UDP_MAGIC = 0x55445053;
     static final int PIN_MAGIC = 0x50494E53;
 
-    /**
-     * Starts the clock response. It tells this format from the response of an earlier build, which starts with a node
-     * number.
-     */
     static final int CLOCK_MAGIC = 0x434C434B;
 
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerRequestServer.class);

@@ -5,9 +5,7 @@ import static io.epona.cluster.peer.PeerRequestServer.ASK_BOOTSTRAP_FILE;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_BOOTSTRAP_FILES;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_CLOCK;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_ENTRY;
-import static io.epona.cluster.peer.PeerRequestServer.ASK_FILES;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_FORMAT;
-import static io.epona.cluster.peer.PeerRequestServer.ASK_HEALTH;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_MEMBERSHIP;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_MEMBER_LIST;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_PIN;
@@ -77,7 +75,7 @@ public final class PeerSession implements AutoCloseable {
     private final ClusterSocketFactory sockets;
     private final PeerRequestServer.Node node;
     private final boolean isAuthenticated;
-    private boolean hasReplication;
+    private boolean hasBegunReports;
     private boolean isPoller;
 
     /** Null unless the caller is copying. */
@@ -114,10 +112,9 @@ public final class PeerSession implements AutoCloseable {
         switch (request) {
             case ASK_REPORT -> report();
             case ASK_REPLICATION -> {
-                hasReplication = true;
+                hasBegunReports = true;
                 out.writeInt(NodeStatusReport.MAGIC);
             }
-            case ASK_FILES -> giveAll();
             case ASK_PIN -> listPinnedFiles();
             case ASK_PINNED_FILE -> givePinnedFile(in.readUTF(), ChangedBlocks.readDescription(in));
             case ASK_RELEASE -> out.writeBoolean(release());
@@ -136,12 +133,15 @@ public final class PeerSession implements AutoCloseable {
             case ASK_MEMBER_LIST -> node.memberList().write(out);
             case ASK_MEMBERSHIP -> node.membershipReport().write(out);
             case ASK_SCRUB -> node.scrub();
-            case ASK_HEALTH -> node.report(NodeStatusReport.Query.NONE).health().write(out);
             case ASK_FORMAT -> node.report(NodeStatusReport.Query.NONE).format().write(out);
-            default -> node.report(NodeStatusReport.Query.NONE).state().write(out);
+            default -> throw unknownProtocol();
         }
         out.flush();
         return KEEP_ALIVE_REQUESTS.contains(request);
+    }
+
+    private static ProtocolException unknownProtocol() {
+        return new ProtocolException("it sends an unknown request; if it runs an older release, stop it");
     }
 
     /** Returns the first word of the next request. */
@@ -157,8 +157,11 @@ public final class PeerSession implements AutoCloseable {
     }
 
     private void report() throws IOException {
+        if (!hasBegunReports) {
+            throw unknownProtocol();
+        }
         isPoller = true;
-        node.report(new NodeStatusReport.Query(in.readLong(), in.readBoolean())).write(out, hasReplication);
+        node.report(new NodeStatusReport.Query(in.readLong(), in.readBoolean())).write(out);
         if (isAuthenticated) {
             // A clone has the member's certificate too, so a node takes a key only from the node that it has called.
             ClusterDatagramCipher.skipKey(in);
@@ -190,12 +193,6 @@ public final class PeerSession implements AutoCloseable {
         }
     }
 
-    private void pin() throws IOException {
-        release();
-        pinned = read(node::pin);
-        LOGGER.info("another node gets the files of this one: address={}", caller.getInetAddress());
-    }
-
     /** Returns whether files were pinned, and have stayed as they were. */
     private boolean release() {
         ResyncPinnedFiles former = pinned;
@@ -203,22 +200,10 @@ public final class PeerSession implements AutoCloseable {
         return former != null && former.release().getAsBoolean();
     }
 
-    private void giveAll() throws IOException {
-        pin();
-        out.writeInt(pinned.files().size());
-        out.writeLong(pinned.logEnd());
-        for (ResyncedNodeFile file : pinned.files()) {
-            out.writeUTF(file.name());
-            out.writeLong(file.length());
-            try (InputStream content = open(file)) {
-                copy(content, file.length());
-            }
-        }
-        out.writeBoolean(release());
-    }
-
     private void listPinnedFiles() throws IOException {
-        pin();
+        release();
+        pinned = read(node::pin);
+        LOGGER.info("another node gets the files of this one: address={}", caller.getInetAddress());
         // The caller reads its earlier copy of a file before it asks for it.
         caller.setSoTimeout(STALL_LIMIT_MS);
         out.writeInt(PIN_MAGIC);

@@ -2,6 +2,7 @@ package io.epona.cluster.peer;
 
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.cluster.base.ChangedConditionLogger;
 import io.epona.cluster.base.ClusterNodeThreads;
 import io.epona.cluster.base.MemberEndpoints;
@@ -11,10 +12,7 @@ import io.epona.cluster.net.ClusterDatagramCipher;
 import io.epona.cluster.net.ClusterIdentity;
 import io.epona.cluster.net.ClusterIdentity.Responder;
 import io.epona.cluster.net.ClusterSocketFactory;
-import io.epona.cluster.progress.ProbeSupport;
 import io.epona.cluster.progress.ReplicationStatus;
-import java.io.DataInputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.Socket;
@@ -49,9 +47,6 @@ import org.slf4j.LoggerFactory;
 public final class PeerStatusPoller implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerStatusPoller.class);
 
-    /** Releases that support this effects version echo probes on all their ports. Every learner runs one. */
-    private static final int ALL_PORTS_EFFECTS_VERSION = 22;
-
     private final NodeSettings settings;
     private final ClusterSocketFactory sockets;
     private final Map<MemberEndpoints, Peer> byAddress = new ConcurrentHashMap<>();
@@ -79,9 +74,6 @@ public final class PeerStatusPoller implements AutoCloseable {
         private final ChangedConditionLogger rejection = new ChangedConditionLogger();
         private PeerConnection connection;
 
-        /** True until it is known otherwise, so that a member that never responds does not count as connected. */
-        private volatile boolean echoesProbes = true;
-
         private volatile Contact contact = new Contact(null, false, false, clock.nanoTime());
 
         /**
@@ -89,6 +81,9 @@ public final class PeerStatusPoller implements AutoCloseable {
          * request ends, since the admission reads it while the health monitor may be polling.
          */
         private volatile NodeStatusReport otherDirectory;
+
+        /** Whether its last response was that of a release below the floor of the effects versions. */
+        private volatile boolean isTooOld;
 
         Peer(MemberEndpoints member) {
             this.member = member;
@@ -98,15 +93,15 @@ public final class PeerStatusPoller implements AutoCloseable {
             boolean wasConnected = connection != null;
             try {
                 if (!wasConnected) {
-                    reconnect();
+                    connection = connect(member);
+                    Optional<NodeJoinState> unversioned = connection.beginReports();
+                    if (unversioned.isPresent()) {
+                        NodeJoinState state = unversioned.get();
+                        return ignoreOld(identity().recognize(member, state.node(), 0, state.members()));
+                    }
                 }
                 boolean isEncrypted = connection.isEncrypted();
-                Optional<NodeStatusReport> current = connection.report(query, sockets.protection());
-                if (current.isEmpty() && wasConnected) {
-                    throw new EOFException("connection was reset");
-                }
-                boolean hasReplication = connection.hasReplication();
-                NodeStatusReport report = current.isPresent() ? current.get() : askEarlierRelease();
+                NodeStatusReport report = connection.report(query, sockets.protection());
                 Responder responder = identity()
                         .recognize(
                                 member,
@@ -115,6 +110,8 @@ public final class PeerStatusPoller implements AutoCloseable {
                                 report.state().members());
                 if (responder != Responder.MEMBER) {
                     return reject(responder, report);
+                } else if (report.format().supported() < EffectsSchemaVersions.FLOOR) {
+                    return ignoreOld(responder);
                 } else if (isEncrypted && identity().hasNumber(member, report.node())) {
                     connection.readKey(sockets.protection().orElseThrow(), isSuccessor);
                 } else if (isEncrypted) {
@@ -122,7 +119,7 @@ public final class PeerStatusPoller implements AutoCloseable {
                     disconnect();
                 }
                 otherDirectory = null;
-                echoesProbes = hasReplication;
+                isTooOld = false;
                 contact = new Contact(report, true, isEncrypted, clock.nanoTime());
                 rejection.end();
                 return Optional.of(contact.report());
@@ -135,13 +132,29 @@ public final class PeerStatusPoller implements AutoCloseable {
                     LOGGER.warn("TLS handshake with a node fails: member={} cause={}", member.text(), e.getMessage());
                 }
                 otherDirectory = null;
+                isTooOld = false;
                 return noResponse();
             }
+        }
+
+        /** Makes the response of a release below the floor count as none. */
+        private Optional<NodeStatusReport> ignoreOld(Responder responder) {
+            disconnect();
+            otherDirectory = null;
+            isTooOld = responder == Responder.MEMBER;
+            if (!isTooOld) {
+                sockets.voidAddress(member);
+            }
+            if (rejection.isDue("old")) {
+                LOGGER.warn("a node runs a release that is too old, and counts as missing: member={}", member.text());
+            }
+            return noResponse();
         }
 
         /** Makes the response count as none, and says why. */
         private Optional<NodeStatusReport> reject(Responder responder, NodeStatusReport report) {
             disconnect();
+            isTooOld = false;
             otherDirectory = responder == Responder.OTHER_DIRECTORY ? report : null;
             if (responder != Responder.OTHER_DIRECTORY) {
                 sockets.voidAddress(member);
@@ -160,30 +173,6 @@ public final class PeerStatusPoller implements AutoCloseable {
         private Optional<NodeStatusReport> noResponse() {
             contact = new Contact(contact.report(), false, contact.isEncrypted(), contact.respondedNs());
             return Optional.empty();
-        }
-
-        private void reconnect() throws IOException {
-            connection = connect(member);
-            if (!connection.requestReplication()) {
-                disconnect();
-                connection = connect(member);
-            }
-        }
-
-        private NodeStatusReport askEarlierRelease() throws IOException {
-            if (connection.isEncrypted()) {
-                throw new SSLException("it has rejected this node's certificate");
-            }
-            disconnect();
-            try (PeerConnection state = connect(member);
-                    PeerConnection health = connect(member);
-                    PeerConnection format = connect(member)) {
-                DataInputStream in = state.request(PeerRequestServer.ASK_STATE);
-                return NodeStatusReport.ofEarlierRelease(
-                        NodeJoinState.read(in.readInt(), in),
-                        ClusterNodeHealth.read(health.request(PeerRequestServer.ASK_HEALTH)),
-                        NodeFormatVersions.read(format.request(PeerRequestServer.ASK_FORMAT)));
-            }
         }
 
         void disconnect() {
@@ -279,10 +268,7 @@ public final class PeerStatusPoller implements AutoCloseable {
                                 called, report.clusterId(), report.configured().addresses()));
     }
 
-    /**
-     * Like {@link #pollMemberLists}, at every other address that this node knows. A node of an earlier build does not
-     * respond.
-     */
+    /** Like {@link #pollMemberLists}, at every other address that this node knows. */
     public Map<MemberEndpoints, MembershipReport> pollMemberships() {
         Set<MemberEndpoints> addresses =
                 new HashSet<>(settings.membership().configured().addresses());
@@ -349,6 +335,21 @@ public final class PeerStatusPoller implements AutoCloseable {
         return askAt(member, call -> call.lacksEntryEndingAt(position)).orElse(false);
     }
 
+    /**
+     * @throws IOException if a member has responded to the last {@link #poll} with a release below the floor of the
+     *     effects versions. It could not read what this node writes as the leader
+     */
+    public void requireNoOldMember() throws IOException {
+        String old = peers(settings.members()).stream()
+                .filter(peer -> peer.isTooOld)
+                .map(peer -> peer.member.text())
+                .collect(Collectors.joining(","));
+        if (!old.isEmpty()) {
+            throw new IOException("a member runs a release that is too old for a rolling upgrade; stop all nodes"
+                    + " first, and then start them with this release: members=" + old);
+        }
+    }
+
     /** The result of the last {@link #poll}. */
     public List<NodeStatusReport> latest() {
         return latest;
@@ -392,25 +393,6 @@ public final class PeerStatusPoller implements AutoCloseable {
     /** A connection of the caller's own. */
     public PeerConnection connect(MemberEndpoints member) throws IOException {
         return new PeerConnection(connector.connect(member));
-    }
-
-    /** Whether a member runs a release that echoes full-size probes, as far as is known. */
-    public boolean echoesProbes(int node) {
-        return probeSupport(node) != ProbeSupport.NONE;
-    }
-
-    /** For a {@link Membership#id}. A member that does not respond may come back with an earlier build. */
-    public ProbeSupport probeSupport(int id) {
-        List<MemberEndpoints> members = settings.members();
-        Peer peer = id < members.size() ? byAddress.get(members.get(id)) : null;
-        if (peer == null) {
-            return Membership.isLearnerId(id) ? ProbeSupport.ALL_PORTS : ProbeSupport.CONSENSUS_PORT;
-        }
-        Contact contact = peer.contact;
-        if (contact.isCurrent() && contact.report().format().supported() >= ALL_PORTS_EFFECTS_VERSION) {
-            return ProbeSupport.ALL_PORTS;
-        }
-        return peer.echoesProbes ? ProbeSupport.CONSENSUS_PORT : ProbeSupport.NONE;
     }
 
     /**

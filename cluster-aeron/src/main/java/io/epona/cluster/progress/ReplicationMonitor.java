@@ -15,7 +15,7 @@ import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntFunction;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
@@ -32,7 +32,7 @@ public final class ReplicationMonitor {
     private final CorrectedContext module;
     private final AeronUdpSocketSelector sockets;
     private final int datagramLength;
-    private final IntFunction<ProbeSupport> probeSupport;
+    private final BooleanSupplier isProbing;
     private final Subscription consensus;
 
     private final FragmentHandler handler = this::onFragment;
@@ -50,7 +50,7 @@ public final class ReplicationMonitor {
     /**
      * Subscribes; the subscription ends with the client.
      *
-     * @param probeSupport by {@link Membership#id}
+     * @param isProbing false only in a simulation that has no use for the echoes
      */
     public ReplicationMonitor(
             Aeron client,
@@ -58,14 +58,14 @@ public final class ReplicationMonitor {
             NodeSettings settings,
             AeronUdpSocketSelector sockets,
             int datagramLength,
-            IntFunction<ProbeSupport> probeSupport) {
+            BooleanSupplier isProbing) {
         clock = client.context().nanoClock();
         unconfirmedNs = PeerProgress.unconfirmed(clock.nanoTime());
         probeDueNs = clock.nanoTime();
         this.module = module;
         this.sockets = sockets;
         this.datagramLength = datagramLength;
-        this.probeSupport = probeSupport;
+        this.isProbing = isProbing;
         changeMembers(settings.peers(settings.membership().current()));
         consensus = client.addSubscription(
                 module.consensusChannel() + "|endpoint=" + settings.own().consensus(), module.consensusStreamId());
@@ -107,7 +107,7 @@ public final class ReplicationMonitor {
     /** Sends the probes that are due, and returns the evidence so far. */
     public List<PeerProgress> update(long term, long logEnd) {
         long nowNs = clock.nanoTime();
-        if (peers().anyMatch(id -> probeSupport.apply(id) != ProbeSupport.NONE)) {
+        if (isProbing.getAsBoolean()) {
             sockets.pollFailoverPorts();
         }
         if (nowNs - probeDueNs >= 0) {
@@ -118,11 +118,8 @@ public final class ReplicationMonitor {
     }
 
     private void probe(int id) {
-        ProbeSupport support = probeSupport.apply(id);
-        if (support != ProbeSupport.NONE) {
+        if (isProbing.getAsBoolean()) {
             sockets.probe(peers.get(id).address().consensus(), datagramLength);
-        }
-        if (support == ProbeSupport.ALL_PORTS) {
             sockets.probeFailoverPorts(peers.get(id).address(), datagramLength);
         }
     }
@@ -130,9 +127,7 @@ public final class ReplicationMonitor {
     private PeerProgress progressOf(int id, long term, long logEnd, long nowNs) {
         Peer peer = peers.get(id);
         long echoNs = sockets.echoNs(peer.address().consensus()).orElse(unconfirmedNs);
-        long failoverEchoNs = probeSupport.apply(id) == ProbeSupport.ALL_PORTS
-                ? sockets.failoverEchoNs(peer.address()).orElse(unconfirmedNs)
-                : echoNs;
+        long failoverEchoNs = sockets.failoverEchoNs(peer.address()).orElse(unconfirmedNs);
         return new PeerProgress(id, peer.progress().update(term, logEnd, nowNs), echoNs, failoverEchoNs);
     }
 

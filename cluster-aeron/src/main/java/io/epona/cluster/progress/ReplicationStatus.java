@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
 /**
@@ -20,16 +19,12 @@ import java.util.stream.Collectors;
  * @param echoAgesMs see {@link ClusterView.Member#echoAgesMs}
  */
 public record ReplicationStatus(Map<Integer, Long> lagsMs, Map<Integer, Long> echoAgesMs) {
-    /** The status of a node on which Aeron is not running, or that runs an earlier build. */
+    /** The status of a node on which Aeron is not running. */
     public static final ReplicationStatus NONE = new ReplicationStatus(Map.of(), Map.of());
 
-    /** @param echoesProbes by member; the links to the others are assumed to work */
-    public static ReplicationStatus ofFollower(List<PeerProgress> peers, IntPredicate echoesProbes, long nowNs) {
+    public static ReplicationStatus ofFollower(List<PeerProgress> peers, long nowNs) {
         return new ReplicationStatus(
-                Map.of(),
-                peers.stream()
-                        .filter(peer -> echoesProbes.test(peer.node()))
-                        .collect(Collectors.toMap(PeerProgress::node, peer -> echoAgeMs(peer, nowNs))));
+                Map.of(), peers.stream().collect(Collectors.toMap(PeerProgress::node, peer -> echoAgeMs(peer, nowNs))));
     }
 
     private static long echoAgeMs(PeerProgress peer, long nowNs) {
@@ -37,13 +32,12 @@ public record ReplicationStatus(Map<Integer, Long> lagsMs, Map<Integer, Long> ec
     }
 
     /** The leader's own lag is that of the slowest follower that a quorum needs, but no older than its term. */
-    public static ReplicationStatus ofLeader(
-            int node, long electedNs, List<PeerProgress> peers, IntPredicate echoesProbes, long nowNs) {
-        Map<Integer, Long> echoAgesMs = ofFollower(peers, echoesProbes, nowNs).echoAgesMs();
+    public static ReplicationStatus ofLeader(int node, long electedNs, List<PeerProgress> peers, long nowNs) {
+        Map<Integer, Long> echoAgesMs = ofFollower(peers, nowNs).echoAgesMs();
         Map<Integer, Long> lagsMs = new HashMap<>();
         for (PeerProgress peer : peers) {
             // A silent failover port is no lag, since the present quorum works without it.
-            long echoAgeMs = echoesProbes.test(peer.node()) ? ageMs(peer.echoNs(), nowNs) : 0;
+            long echoAgeMs = ageMs(peer.echoNs(), nowNs);
             lagsMs.put(peer.node(), Math.max(ageMs(peer.caughtUpNs(), nowNs), echoAgeMs));
         }
         List<Long> ranked = withoutLearners(lagsMs).values().stream().sorted().toList();

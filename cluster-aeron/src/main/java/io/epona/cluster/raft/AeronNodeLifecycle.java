@@ -16,7 +16,6 @@ import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.cluster.net.AeronUdpSocketSelector;
 import io.epona.cluster.net.ClusterIdentity;
 import io.epona.cluster.net.ClusterSocketFactory;
-import io.epona.cluster.progress.ProbeSupport;
 import io.epona.cluster.progress.ReplicationMonitor;
 import io.epona.consensus.CorrectedContext;
 import io.epona.shaded.io.aeron.cluster.ClusterControl;
@@ -29,8 +28,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 import java.util.function.LongUnaryOperator;
 import org.agrona.CloseHelper;
@@ -59,7 +58,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     private final ClusterSocketFactory clusterSocketFactory;
     private final AeronErrorLogger errors;
     private final ClusterNodeCounters counters;
-    private final IntFunction<ProbeSupport> probeSupport;
+    private final BooleanSupplier isProbing;
     private final RaftCommittedEventQueue events;
     private final Runnable onChange;
     private final Consumer<BatchId> onCommitted;
@@ -109,7 +108,6 @@ public final class AeronNodeLifecycle implements AutoCloseable {
             ClusterSocketFactory clusterSocketFactory,
             AeronErrorLogger errors,
             ClusterNodeCounters counters,
-            IntFunction<ProbeSupport> probeSupport,
             RaftLogStartupRepair.Recovered log,
             Runnable onChange,
             Consumer<BatchId> onCommitted)
@@ -119,7 +117,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
                 clusterSocketFactory,
                 errors,
                 counters,
-                probeSupport,
+                () -> true,
                 log,
                 onChange,
                 onCommitted,
@@ -131,7 +129,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
             ClusterSocketFactory clusterSocketFactory,
             AeronErrorLogger errors,
             ClusterNodeCounters counters,
-            IntFunction<ProbeSupport> probeSupport,
+            BooleanSupplier isProbing,
             RaftLogStartupRepair.Recovered log,
             Runnable onChange,
             Consumer<BatchId> onCommitted,
@@ -147,7 +145,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         this.clusterSocketFactory = clusterSocketFactory;
         this.errors = errors;
         this.counters = counters;
-        this.probeSupport = probeSupport;
+        this.isProbing = isProbing;
         this.onChange = onChange;
         this.onCommitted = onCommitted;
         events = new RaftCommittedEventQueue(onChange);
@@ -255,7 +253,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         client = agents.connect();
         archive = new RaftLogArchive(settings, agents, client, logThreads.files(), status.log());
 
-        replication = new ReplicationMonitor(client, module, settings, sockets, datagramLength, probeSupport);
+        replication = new ReplicationMonitor(client, module, settings, sockets, datagramLength, isProbing);
         IntSupplier consensus = agents.consensusCycle();
         loop.consensus.set(() -> {
             followMembership();

@@ -7,7 +7,6 @@ import io.epona.cluster.progress.ReplicationStatus;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.function.IntPredicate;
 
 /**
  * The state of a node's consensus module at one moment.
@@ -33,10 +32,10 @@ public record RaftStatus(
     }
 
     /** @param node the number of this node */
-    public ReplicationStatus replication(int node, IntPredicate echoesProbes, long nowNs) {
+    public ReplicationStatus replication(int node, long nowNs) {
         return role == Role.LEADER
-                ? ReplicationStatus.ofLeader(node, electedNs, peers, echoesProbes, nowNs)
-                : ReplicationStatus.ofFollower(peers, echoesProbes, nowNs);
+                ? ReplicationStatus.ofLeader(node, electedNs, peers, nowNs)
+                : ReplicationStatus.ofFollower(peers, nowNs);
     }
 
     /** Where the entries of a term and all earlier ones end; {@link Long#MAX_VALUE} if no later term is known. */

@@ -24,11 +24,11 @@ class FitnessRuleTest {
     @Test
     void shouldOnlyWarnOfFilesThatMayDifferJustInTheirSalts() {
         Fitness inexact = new Fitness("", "", false, "users");
-        Map<String, Integer> olderNode = Map.of("users", 2);
+        Map<String, Integer> withoutMeaning = Map.of("users", 2);
 
         assertEquals(inexact, compare(file("users", 1, 7), file("users", 2, 7)));
-        assertEquals(inexact, compare(file("users", 1, 7), olderNode));
-        assertEquals(Fitness.FIT, compare(file("users", 2, 7), olderNode));
+        assertEquals(inexact, compare(file("users", 1, 7), withoutMeaning));
+        assertEquals(Fitness.FIT, compare(file("users", 2, 7), withoutMeaning));
         assertEquals(new Fitness("", "users", true), compare(file("users", 1, 7), file("users", 2, 8)));
     }
 

@@ -2,6 +2,7 @@ package io.epona.cluster.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.base.NodeSettings;
@@ -9,11 +10,7 @@ import io.epona.cluster.peer.ClusterNodeHealth;
 import io.epona.cluster.peer.NodeFormatVersions;
 import io.epona.cluster.peer.NodeJoinState;
 import io.epona.cluster.peer.NodeStatusReport;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
+import io.epona.cluster.progress.ReplicationStatus;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -41,8 +38,16 @@ class FormatVersionNegotiatorTest {
     }
 
     private static NodeStatusReport report(int node, int supported) {
-        return NodeStatusReport.ofEarlierRelease(
-                state(node), ClusterNodeHealth.UNKNOWN, new NodeFormatVersions(supported, NodeFormatVersions.NOT_OPEN));
+        return new NodeStatusReport(
+                state(node),
+                ClusterNodeHealth.UNKNOWN,
+                new NodeFormatVersions(supported, NodeFormatVersions.NOT_OPEN),
+                Role.FOLLOWER,
+                0,
+                null,
+                "",
+                NodeStatusReport.Details.NONE,
+                ReplicationStatus.NONE);
     }
 
     @Test
@@ -57,19 +62,7 @@ class FormatVersionNegotiatorTest {
 
     @Test
     void shouldNotCountWhatAMemberAdvertisedBeforeItWentDown() {
-        assertEquals(EffectsSchemaVersions.BASELINE, poll.commonVersion(List.of(report(1, CURRENT))));
-        assertEquals(EffectsSchemaVersions.BASELINE, poll.commonVersion(List.of(report(2, CURRENT))));
-    }
-
-    /** Such a release responds to every request that it does not know with its state. */
-    @Test
-    void shouldAssumeTheBaselineForANodeThatAdvertisesNothing() throws IOException {
-        ByteArrayOutputStream response = new ByteArrayOutputStream();
-        state(2).write(new DataOutputStream(response));
-
-        NodeFormatVersions format =
-                NodeFormatVersions.read(new DataInputStream(new ByteArrayInputStream(response.toByteArray())));
-
-        assertEquals(new NodeFormatVersions(6, 6), format);
+        assertEquals(EffectsSchemaVersions.FLOOR, poll.commonVersion(List.of(report(1, CURRENT))));
+        assertEquals(EffectsSchemaVersions.FLOOR, poll.commonVersion(List.of(report(2, CURRENT))));
     }
 }

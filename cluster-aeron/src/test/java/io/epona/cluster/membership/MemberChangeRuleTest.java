@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.base.MemberList;
 import io.epona.cluster.base.Membership;
@@ -18,7 +19,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The decisions of the {@link MemberChangeRule} and of {@link MemberAdmission}. Each letter of a list is a machine. */
 class MemberChangeRuleTest {
-    private static final int VERSION = 22;
+    private static final int VERSION = EffectsSchemaVersions.SUPPORTED;
     private static final long CLUSTER_ID = 7;
     private static final StorageReport STORAGE = new StorageReport(100, 100, 500, 500);
 
@@ -135,13 +135,7 @@ class MemberChangeRuleTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "20,FOLLOWER,20,true",
-        "20,UNREACHABLE,21,true",
-        "21,STARTING,20,true",
-        "21,UNREACHABLE,0,false",
-        "21,FOLLOWER,21,false"
-    })
+    @CsvSource({"25,STARTING,24,true", "25,UNREACHABLE,0,false", "24,FOLLOWER,24,false"})
     void shouldRejectAChangeWhileANodeMayRunAnOlderRelease(int active, Role role, int supported, boolean isRejected) {
         List<ClusterView.Member> members = IntStream.range(0, 3)
                 .mapToObj(node -> new ClusterView.Member(
@@ -318,15 +312,5 @@ class MemberChangeRuleTest {
 
         figures.get(address('c')).echoAgesMs().put(1, ClusterView.MAX_LAG_MS + 1);
         assertWaits("datagrams do not pass");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"abcdx,false", "abc,false", "abcxe,true", "abcdefg,true"})
-    void shouldOnlyShrinkOrReplaceAFailedMemberDuringAnUpgrade(String target, boolean isRejected) {
-        begin("abcde", "abcde");
-        MemberChangeRule rule = new MemberChangeRule(current, Set.of(0, 1, 2, 3), 21);
-
-        assertEquals(isRejected, rule.rejection(list(target)).isPresent());
-        assertFalse(rule.begin(list(target), CLUSTER_ID).text().contains("stage"));
     }
 }

@@ -20,23 +20,13 @@ class ReplicationStatusTest {
 
     @Test
     void shouldTakeTheOlderEvidenceOfAFollowerAndTheQuorumsForTheLeader() {
-        ReplicationStatus status = ReplicationStatus.ofLeader(0, ago(60_000), PEERS, peer -> true, 0);
+        ReplicationStatus status = ReplicationStatus.ofLeader(0, ago(60_000), PEERS, 0);
 
         assertEquals(Map.of(0, 40L, 1, 20L, 2, 40L, 3, 9_000L, 4, 8_000L), status.lagsMs());
     }
 
     @Test
-    void shouldJudgeAnEarlierReleaseByItsAcknowledgementsAlone() {
-        ReplicationStatus status = ReplicationStatus.ofLeader(0, ago(60_000), PEERS, peer -> peer < 3, 0);
-
-        assertEquals(50, status.lagMs(3));
-        assertEquals(8_000, status.lagMs(4));
-        assertEquals(Map.of(1, 20L, 2, 30L), status.echoAgesMs());
-    }
-
-    @Test
     void shouldNotBlameALeaderForTheTimeBeforeItsElection() {
-        assertEquals(
-                5, ReplicationStatus.ofLeader(0, ago(5), PEERS, peer -> true, 0).lagMs(0));
+        assertEquals(5, ReplicationStatus.ofLeader(0, ago(5), PEERS, 0).lagMs(0));
     }
 }

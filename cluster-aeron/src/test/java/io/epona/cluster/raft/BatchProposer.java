@@ -89,6 +89,9 @@ final class BatchProposer implements Agreement.Member {
     @Override
     public void onTerm(long term, boolean isLeader) {
         lastProposed = isLeader ? new BatchId(term, 0) : null;
+        if (isLeader) {
+            cluster.releases().onLeading(id);
+        }
         lastConfirmedSequence = 0;
     }
 
@@ -143,12 +146,12 @@ final class BatchProposer implements Agreement.Member {
 
     @Override
     public int activeEffectsVersion() {
-        return SimulatedMachine.EFFECTS_VERSION;
+        return cluster.releases().activeVersion;
     }
 
     @Override
     public void onCommonEffectsVersion(int version) {
-        // The latest version is active from the start.
+        // Only the activation of the floor is simulated.
     }
 
     @Override

@@ -75,6 +75,6 @@ class BlockedPortSimulationTest {
     }
 
     private static ReplicationStatus figures(SimulatedCluster cluster, int node) {
-        return cluster.nodes().get(node).status().replication(node, peer -> true, cluster.nowNs());
+        return cluster.nodes().get(node).status().replication(node, cluster.nowNs());
     }
 }

@@ -112,7 +112,6 @@ final class RaftSimulation {
         return runRandom(cluster -> {
             RaftFaults faults = new RaftFaults(cluster, random, coverage);
             LifecycleFaults resyncs = new LifecycleFaults(cluster, faults, random);
-            cluster.connections().isEarlierRelease = seed % 5 == 0;
             resyncs.bootstrap(seed % 2 == 1);
             List<NodeResyncReason> reasons = new ArrayList<>(List.of(NodeResyncReason.values()));
             reasons.add(null);

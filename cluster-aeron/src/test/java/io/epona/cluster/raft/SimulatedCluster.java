@@ -67,6 +67,7 @@ final class SimulatedCluster {
     private final List<String> trace = new ArrayList<>();
     private final SteadyClock clock = new SteadyClock(this::nowNs, START_TIME_MS);
     private final SimulatedConnection.Conditions connections = new SimulatedConnection.Conditions();
+    private final SimulatedReleases releases = new SimulatedReleases();
     private final Set<String> coverage = new TreeSet<>();
     private final int proposalIntervalMs;
     private final int electionTimeoutMs;
@@ -143,6 +144,10 @@ final class SimulatedCluster {
 
     long bulkEnd() {
         return bulkEnd;
+    }
+
+    SimulatedReleases releases() {
+        return releases;
     }
 
     SimulatedConnection.Conditions connections() {

@@ -17,11 +17,6 @@ import java.util.function.BooleanSupplier;
  * A TCP connection to a real {@link PeerSession}, which serves a request when the caller begins to read the response.
  */
 final class SimulatedConnection extends Socket {
-    private static final int REQUEST_CODE_OFFSET = 5;
-
-    /** The code of the last request that earlier builds know. */
-    private static final int LAST_EARLIER_REQUEST = 13;
-
     private final Conditions conditions;
     private final BooleanSupplier isConnected;
     private final ByteArrayOutputStream request = new ByteArrayOutputStream();
@@ -37,7 +32,6 @@ final class SimulatedConnection extends Socket {
         /** A connection is reset after this many bytes of responses. */
         long resetAfter = Long.MAX_VALUE;
 
-        boolean isEarlierRelease;
         long receivedLength;
         int resetCount;
     }
@@ -97,9 +91,6 @@ final class SimulatedConnection extends Socket {
 
     private void serve() throws IOException {
         byte[] sent = request.toByteArray();
-        if (conditions.isEarlierRelease && sent[REQUEST_CODE_OFFSET] > LAST_EARLIER_REQUEST) {
-            sent[REQUEST_CODE_OFFSET] = Byte.MAX_VALUE;
-        }
         atServer.fill(sent, sent.length);
         request.reset();
         response.reset();

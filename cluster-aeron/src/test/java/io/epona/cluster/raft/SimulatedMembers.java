@@ -291,7 +291,7 @@ final class SimulatedMembers {
         for (SimulatedMachine machine : machines) {
             if (machine.node.isUp() && reports.containsKey(machine.address)) {
                 int node = reports.get(machine.address).node();
-                figures.put(machine.address, machine.node.status().replication(node, peer -> true, cluster.nowNs()));
+                figures.put(machine.address, machine.node.status().replication(node, cluster.nowNs()));
             }
         }
         return figures;

@@ -305,7 +305,9 @@ final class SimulatedNode {
     void onExit(Throwable cause) throws IOException {
         cluster.trace(id, "exits: " + cause.getClass().getSimpleName());
         isRemoved = cause instanceof NotAMemberException;
-        if (!isRemoved && !String.valueOf(cause.getMessage()).startsWith("nodes differ in cluster.members")) {
+        if (!isRemoved
+                && !cluster.releases().takeRefusal(id, cause)
+                && !String.valueOf(cause.getMessage()).startsWith("nodes differ in cluster.members")) {
             throw new AssertionError("node has failed: node=" + id + " cause=" + cause, cause);
         }
         kill();

@@ -8,7 +8,6 @@ import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.cluster.net.ClusterIdentity;
 import io.epona.cluster.net.ClusterSocketFactory;
-import io.epona.cluster.progress.ProbeSupport;
 import io.epona.cluster.simulation.SimulatedHost;
 import io.epona.cluster.simulation.TearingDirectory;
 import io.epona.consensus.Correction;
@@ -101,10 +100,8 @@ final class SimulatedProcess {
                     new AeronErrorLogger(
                             onUnreadableLog, cluster::nowNs, cause -> cluster.trace(node, "error " + cause)),
                     counters,
-                    peer -> cluster.isMonitored()
-                                    || settings.membership().current().isChanging()
-                            ? ProbeSupport.ALL_PORTS
-                            : ProbeSupport.NONE,
+                    () -> cluster.isMonitored()
+                            || settings.membership().current().isChanging(),
                     log,
                     onChange,
                     batchId -> {},

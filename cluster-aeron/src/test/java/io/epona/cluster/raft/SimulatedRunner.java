@@ -103,7 +103,7 @@ final class SimulatedRunner implements NodeLifecycle.Host, ClusterNode.Environme
                 cluster.connections(),
                 () -> !isDead && !server.isDead && network.isConnected(machine.id, other.id),
                 server.sockets,
-                server.node);
+                cluster.releases().asSeenBy(machine.id, other.id, server.node));
     }
 
     BatchProposer broker() {

@@ -11,7 +11,6 @@ import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.cluster.net.ClusterSocketFactory;
-import io.epona.cluster.progress.ProbeSupport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.InvocationTargetException;
@@ -49,7 +48,6 @@ class UncorrectedAeronTest {
                     new ClusterSocketFactory(settings),
                     new AeronErrorLogger(() -> {}, System::nanoTime),
                     new ClusterNodeCounters(),
-                    peer -> ProbeSupport.NONE,
                     new RaftLogStartupRepair(directory).recover(BatchId.START, 0),
                     () -> {},
                     batchId -> {})) {

@@ -167,7 +167,7 @@ public final class CorrectedContext extends ConsensusModule.Context {
      * Sets the id of this node's cluster. The module then hears no node whose messages carry another.
      *
      * @param id 0 if it is not known
-     * @param isToStamp whether the module's own messages carry it; an earlier build would drop those
+     * @param isToStamp whether the module's own messages carry it
      */
     public void identify(long id, boolean isToStamp) {
         knownClusterId = id;

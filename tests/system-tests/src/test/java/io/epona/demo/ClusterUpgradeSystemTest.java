@@ -1,27 +1,25 @@
 package io.epona.demo;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.cluster.AeronAgreement;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.protocol.ErrorCode;
 import io.epona.server.cli.CliProcess;
 import io.epona.server.cli.EponaCli;
 import io.epona.system.jvm.QuickJvm;
 import io.epona.system.release.ReleasedData;
 import io.epona.testing.Extended;
+import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
-import jakarta.jms.JMSRuntimeException;
+import jakarta.jms.Queue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -38,7 +36,7 @@ class ClusterUpgradeSystemTest {
     private Path directory;
 
     @Test
-    void shouldServeTheOldDataAndActivateTheNewFormatWithTheLastNode() throws Exception {
+    void shouldActivateTheFloorWithAQuorumAndTheLatestVersionWithTheLastNode() throws Exception {
         ReleasedData.unpack("7c3f67c2-cluster", directory);
         Path settings = Files.writeString(directory.resolve("epona.conf"), """
                 resumeGraceMs=0
@@ -56,10 +54,11 @@ class ClusterUpgradeSystemTest {
             data.assertScheduleIndexAndHistory();
             data.assertWhole();
             List<String> before = status(cluster.directory(leader));
-            assertEquals("effects version 6 is active", before.get(before.size() - 1));
+            assertEquals(
+                    "effects version " + EffectsSchemaVersions.FLOOR + " is active", before.get(before.size() - 1));
             assertTrue(before.get(before.size() - 2).endsWith("unknown"), before::toString);
 
-            assertNewerFeaturesAreRejected(cluster.uri());
+            assertDetectsDuplicates(cluster.uri());
 
             cluster.start(2);
 
@@ -70,22 +69,18 @@ class ClusterUpgradeSystemTest {
         }
     }
 
-    private static void assertNewerFeaturesAreRejected(String uri) throws JMSException {
-        try (EponaAdmin admin = EponaAdmin.connect(uri);
-                JMSContext context = new EponaConnectionFactory(uri).createContext()) {
-            JMSException setting = assertThrows(
-                    JMSException.class, () -> admin.setQueueProperties("ids", true, Map.of("duplicateWindow", "5")));
-            JMSRuntimeException send = assertThrows(
-                    JMSRuntimeException.class,
-                    () -> context.createProducer()
-                            .setProperty("JMS_Epona_DuplicateId", "a")
-                            .send(context.createQueue("ids"), "m"));
-            assertEquals(ErrorCode.NOT_SUPPORTED.label(), setting.getErrorCode());
-            assertEquals(ErrorCode.NOT_SUPPORTED.label(), send.getErrorCode());
-            JMSException route = assertThrows(
-                    JMSException.class,
-                    () -> admin.setQueueProperties("ids", true, Map.of("route.a", "copy queue://b")));
-            assertEquals(ErrorCode.NOT_SUPPORTED.label(), route.getErrorCode());
+    /** That takes records which the old build lacks. */
+    private static void assertDetectsDuplicates(String uri) {
+        try (JMSContext context = new EponaConnectionFactory(uri).createContext()) {
+            Queue queue = context.createQueue("ids");
+            for (String id : List.of("a", "a", "b")) {
+                context.createProducer()
+                        .setProperty("JMS_Epona_DuplicateId", id)
+                        .send(queue, id);
+            }
+            JMSConsumer consumer = context.createConsumer(queue);
+            assertEquals("a", consumer.receiveBody(String.class, TIMEOUT_MS));
+            assertEquals("b", consumer.receiveBody(String.class, TIMEOUT_MS));
         }
     }
 

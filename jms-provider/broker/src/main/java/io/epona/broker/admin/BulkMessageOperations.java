@@ -123,7 +123,7 @@ public final class BulkMessageOperations {
         this.targets = targets;
         this.history = history;
         this.handover = destinations.shards().outgoing();
-        this.mover = new CrossShardMover(destinations.shards(), effects.versions(), transfers);
+        this.mover = new CrossShardMover(destinations.shards(), transfers);
         this.deliveries = deliveries;
         this.reader = reader;
         this.removal = removal;

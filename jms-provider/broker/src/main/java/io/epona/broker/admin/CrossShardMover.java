@@ -6,7 +6,6 @@ import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.ConnectionAuthorizer;
-import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.handover.OutgoingHandover.TakenMessage;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
@@ -36,7 +35,6 @@ public final class CrossShardMover {
     private static final int MAX_POSITIONS = 1_000;
 
     private final ShardMembership shards;
-    private final EffectsSchemaVersions versions;
     private final TransferSource source;
     private final Map<Step, Outcome> outcomes = new LinkedHashMap<>();
     private final Set<Position> positions = new LinkedHashSet<>();
@@ -64,9 +62,8 @@ public final class CrossShardMover {
     /** @param refusal null if the messages have moved */
     private record Outcome(BulkResult result, long mapVersion, String refusal) {}
 
-    public CrossShardMover(ShardMembership shards, EffectsSchemaVersions versions, TransferSource source) {
+    public CrossShardMover(ShardMembership shards, TransferSource source) {
         this.shards = shards;
-        this.versions = versions;
         this.source = source;
     }
 
@@ -140,9 +137,6 @@ public final class CrossShardMover {
     }
 
     private String whyImpossible(ConnectionAuthorizer user) {
-        if (!versions.allows(EffectsSchemaVersions.CROSS_SHARD_MOVES)) {
-            return "until all nodes are upgraded";
-        }
         return mayCarry(user) || shards.supervised().state().isConnected()
                 ? null
                 : "without a working supervisor or the permission to administer the broker";

@@ -6,7 +6,6 @@ import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.destination.Topic;
 import io.epona.broker.destination.backlog.BacklogIndexRegistry;
-import io.epona.broker.destination.delivery.DuplicateFilter;
 import io.epona.broker.destination.policy.DeadLetterRoutes;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.ObjectSizeEstimates;
@@ -17,9 +16,7 @@ import io.epona.broker.settings.Addressing;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.Route;
-import io.epona.broker.settings.key.DestinationKey;
 import io.epona.broker.storage.effect.DestinationOrigin;
-import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
@@ -40,9 +37,7 @@ public final class DestinationAdminHandler {
     private final DestinationLister lister;
     private final DestinationDeleter deleter;
     private final HeapBudget heap;
-    private final DuplicateFilter duplicates;
     private final RouteValidator routes;
-    private final EffectsSchemaVersions versions;
 
     /** Closes the consumers that may no longer read their queues. */
     private final Runnable reauthorizeClients;
@@ -52,8 +47,6 @@ public final class DestinationAdminHandler {
             AccessControl access,
             DestinationDeleter deleter,
             HeapBudget heap,
-            DuplicateFilter duplicates,
-            EffectsSchemaVersions versions,
             Runnable reauthorizeClients) {
         this.reauthorizeClients = reauthorizeClients;
         this.destinations = destinations;
@@ -61,9 +54,7 @@ public final class DestinationAdminHandler {
         this.lister = new DestinationLister(destinations);
         this.deleter = deleter;
         this.heap = heap;
-        this.duplicates = duplicates;
-        this.versions = versions;
-        this.routes = new RouteValidator(destinations.policies(), versions);
+        this.routes = new RouteValidator(destinations.policies());
     }
 
     public void list(AdminRequest request, DestinationLister.Query query) throws RequestRejectedException {
@@ -182,23 +173,6 @@ public final class DestinationAdminHandler {
         request.check(() -> requireTargets(request, name, changes));
         ShardMapHandler.checkPartitionable(
                 destinations.shards().map(), name, kind == DestinationKind.QUEUE, properties);
-        if (properties.values().containsKey(DestinationKey.DUPLICATE_WINDOW.key())
-                || properties.values().containsKey(DestinationKey.DUPLICATE_ID_KEY.key())) {
-            // An older node stops at a key that it does not know.
-            duplicates.requireSupport();
-        }
-        requireVersion(
-                properties,
-                EffectsSchemaVersions.AUTO_DELETION,
-                DestinationKey.KIND,
-                DestinationKey.FOREIGN_SYNTAX,
-                DestinationKey.AUTO_DELETE_AFTER_MS);
-        requireVersion(
-                properties,
-                EffectsSchemaVersions.CONSUMER_LIMITS,
-                DestinationKey.DELIVERY_RATE,
-                DestinationKey.ACK_TIMEOUT_MS);
-        requireVersion(properties, EffectsSchemaVersions.STICKY_GROUPS, DestinationKey.STICKY_GROUPS);
         checkKind(kind == DestinationKind.TOPIC, name, properties);
         if (changes.keySet().stream().anyMatch(key -> Route.isKey(key) && changes.get(key) != null)) {
             request.check(() -> routes.check(request.authorizer(), name, kind == DestinationKind.TOPIC, properties));
@@ -218,19 +192,6 @@ public final class DestinationAdminHandler {
         request.doneWhenDurable();
         if (access.hasPermissionRules() && TARGET_KEYS.stream().anyMatch(changes::containsKey)) {
             reauthorizeClients.run();
-        }
-    }
-
-    /** An older node stops at a key that it does not know. */
-    private void requireVersion(DestinationProperties wanted, int version, DestinationKey... keys)
-            throws RequestRejectedException {
-        for (DestinationKey key : keys) {
-            if (wanted.values().containsKey(key.key()) && !versions.allows(version)) {
-                throw new RequestRejectedException(
-                        ErrorCode.NOT_SUPPORTED,
-                        "property needs all nodes of the cluster upgraded: key=" + key.key() + " effectsVersion="
-                                + versions.active() + " needed=" + version);
-            }
         }
     }
 

@@ -9,7 +9,6 @@ import io.epona.broker.session.ConnectionAuthorizer;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.NamePattern;
 import io.epona.broker.settings.Route;
-import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
@@ -20,22 +19,14 @@ import java.util.Map;
 /** Checks the routes that an administrator sets. Event loop only. */
 final class RouteValidator {
     private final DestinationPolicyResolver policies;
-    private final EffectsSchemaVersions versions;
 
-    RouteValidator(DestinationPolicyResolver policies, EffectsSchemaVersions versions) {
+    RouteValidator(DestinationPolicyResolver policies) {
         this.policies = policies;
-        this.versions = versions;
     }
 
     /** @param wanted all properties that the destination is to have */
     void check(ConnectionAuthorizer authorizer, String name, boolean isTopic, DestinationProperties wanted)
             throws RequestRejectedException {
-        if (!versions.allows(RouteTable.EFFECTS_VERSION)) {
-            throw new RequestRejectedException(
-                    ErrorCode.NOT_SUPPORTED,
-                    "routes need all nodes of the cluster upgraded: effectsVersion=" + versions.active() + " needed="
-                            + RouteTable.EFFECTS_VERSION);
-        }
         QueueName source = isTopic ? QueueName.ofTopic(name) : QueueName.ofQueue(name);
         Map<String, Route> current = policies.properties(name, isTopic).routes();
         List<RouteTable.Entry> entries = new ArrayList<>();

@@ -10,7 +10,6 @@ import io.epona.broker.destination.schedule.CronScheduler;
 import io.epona.broker.destination.schedule.ScheduleSizeValidator;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.NamePattern;
-import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
@@ -26,20 +25,13 @@ public final class ScheduleRequestHandler {
     /** The maximum number of schedules. All of them are scanned whenever one is due. */
     private static final int LIMIT = 10_000;
 
-    private static final int CRON_VERSION = 7;
-
     private final DestinationRegistry destinations;
-    private final EffectsSchemaVersions versions;
     private final MessageNumberSequence numbers;
     private final CronScheduler scheduler;
 
     public ScheduleRequestHandler(
-            DestinationRegistry destinations,
-            EffectsSchemaVersions versions,
-            MessageNumberSequence numbers,
-            CronScheduler scheduler) {
+            DestinationRegistry destinations, MessageNumberSequence numbers, CronScheduler scheduler) {
         this.destinations = destinations;
-        this.versions = versions;
         this.numbers = numbers;
         this.scheduler = scheduler;
     }
@@ -70,9 +62,6 @@ public final class ScheduleRequestHandler {
             ScheduleSizeValidator.check(properties, definition.body());
             return parse(cron, definition.zone());
         });
-        if (line.needsEffectsVersion7() && !versions.allows(CRON_VERSION)) {
-            throw rejection("cron expression is not supported by all nodes, upgrade them first: cron=\"" + cron + '"');
-        }
         destinations.target(destination, isForQueue, request.authorizer());
         long number = numbers.take();
         CronSchedule schedule =

@@ -14,8 +14,6 @@ import io.epona.broker.session.ShardConnections;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.storage.archive.HistoryGaps;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
-import io.epona.broker.storage.effect.EffectType;
-import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.users.Permission;
@@ -46,7 +44,6 @@ public final class ShardMapHandler {
     private final MessageHistoryMetadata history;
     private final DestinationRegistry destinations;
     private final ShardMembership shards;
-    private final EffectsSchemaVersions versions;
     private final ShardConnections connections;
     private final boolean isDurable;
     private final EpochClock clock;
@@ -67,7 +64,6 @@ public final class ShardMapHandler {
         this.history = history;
         this.destinations = destinations;
         this.shards = destinations.shards();
-        this.versions = effects.versions();
         this.connections = connections;
         this.isDurable = isDurable;
     }
@@ -96,9 +92,6 @@ public final class ShardMapHandler {
         ShardMap map = shards.map();
         if (map == null || shards.shard() != 0 || shards.isRestored()) {
             throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "broker does not serve as shard 0");
-        } else if (!versions.allows(EffectType.SHARD_TASK_SET)) {
-            throw new RequestRejectedException(
-                    ErrorCode.NOT_SUPPORTED, "a task is not supported by all nodes of shard 0, upgrade them first");
         } else if (map.version() == mapVersion) {
             if (task != null && !fits(task, map)) {
                 throw new RequestRejectedException(
@@ -134,7 +127,7 @@ public final class ShardMapHandler {
         if (previous != null && mayEndMoves(previous, map)) {
             recordHistoryGaps(previous, map, shard);
         }
-        if (startsToHold(map, shard) && versions.allows(EffectType.HANDOVER_RECEIVED)) {
+        if (startsToHold(map, shard)) {
             reserveNumbers(map);
         }
         effects.require(Durability.FSYNC).run(() -> {
@@ -285,12 +278,7 @@ public final class ShardMapHandler {
 
     /** Why this broker cannot be a shard; empty if it can. */
     public String whyUnfit() {
-        if (!isDurable) {
-            return "a shard needs a data directory";
-        }
-        return versions.allows(ShardMembership.EFFECTS_VERSION)
-                ? ""
-                : "shards are not supported by all nodes, upgrade them first";
+        return isDurable ? "" : "a shard needs a data directory";
     }
 
     private ShardMap validate(int shard, String text) throws RequestRejectedException {

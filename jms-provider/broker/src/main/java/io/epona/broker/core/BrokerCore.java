@@ -204,8 +204,8 @@ public final class BrokerCore {
     public void start() {
         attachReads.run();
         gracePeriod.start(numbers.last());
-        effects.versions().onServing(effects);
         activateFormat();
+        effects.versions().onServing(effects);
         site.ifPresent(SiteAgent::beforeCycle);
         site.ifPresent(agent -> dutyCycle.beforeEachFlush(agent::beforeFlush));
         startupTasks.forEach(Runnable::run);

@@ -332,12 +332,10 @@ final class CoreComponents {
     }
 
     private JournalMaintenance maintenance(List<JournaledState> recorded) {
-        DestinationPolicyResolver policies = destinations.policies();
         DestinationRetention retention = new DestinationRetention(
                 destinations, router, numbers, state.ages(), state.history(), effects, indexedJournal, loop, clock);
-        JournalRetention journalRetention = new JournalRetention(journal, policies, clock);
-        journalRetention.keepFor(
-                indexedJournal.pins()::oldest, state.site(), state.large(), state.history(), retention);
+        JournalRetention journalRetention = new JournalRetention(
+                journal, indexedJournal.pins()::oldest, state.site(), state.large(), state.history(), retention, clock);
         JournalCompactor compactor = new JournalCompactor(
                 journal, state, storage, recorded, journalRetention, settings.heapBudget(), loop, clock);
         BacklogSorter sorter = new BacklogSorter(journal, state, compactor, settings.heapBudget(), loop, clock);
@@ -555,7 +553,7 @@ final class CoreComponents {
                 flow.throttle().heap(),
                 connections,
                 requests,
-                new LargeSendReceiver(settings, state.bodies(), effects.versions(), flow.throttle()));
+                new LargeSendReceiver(settings, state.bodies(), flow.throttle()));
     }
 
     private void onWork(MessageQueue queue) {

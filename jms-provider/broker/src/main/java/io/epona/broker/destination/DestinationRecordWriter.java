@@ -5,7 +5,6 @@ import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.pattern.NameTable;
 import io.epona.broker.storage.effect.DestinationOrigin;
-import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.effect.RewriteBudget;
@@ -106,20 +105,13 @@ final class DestinationRecordWriter implements JournaledState {
 
     /** Properties are written after their destination's creation record, which recovery must read first. */
     private long write(int number, String name, boolean isTopic, JournalEffectWriter effects) {
-        effects.destinationCreated(number, !isTopic, name, origin(number), creator(number, effects));
+        effects.destinationCreated(number, !isTopic, name, origin(number), creators.of(number));
         long position = effects.lastPosition();
         DestinationProperties properties = policies.properties(name, isTopic);
         if (!properties.isEmpty()) {
             effects.propertiesSet(number, properties.values());
         }
         return position;
-    }
-
-    /** While a cluster has an older node, a creator is kept in memory only. */
-    private String creator(int number, JournalEffectWriter effects) {
-        return effects.versions().allows(EffectsSchemaVersions.CREATORS)
-                ? creators.of(number)
-                : DestinationCreators.NONE;
     }
 
     private long write(DurableSubscription subscription, JournalEffectWriter effects) {
@@ -134,7 +126,7 @@ final class DestinationRecordWriter implements JournaledState {
                         key.clientId(),
                         key.name(),
                         SelectorTextParser.text(definition.selector())),
-                creator(subscription.queue().number(), effects));
+                creators.of(subscription.queue().number()));
         return effects.lastPosition();
     }
 

@@ -10,7 +10,7 @@ import org.agrona.concurrent.EpochClock;
  * that median otherwise. One wrong clock therefore has no effect, and nothing remains of wrong clocks once they are
  * corrected.
  *
- * <p>Members that have been down since this node started, and those of earlier builds, report no clock. If that
+ * <p>Members that have been down since this node started report no clock. If that
  * leaves a tie, the former leader's time decides it, or else the earlier clock: a message that expires late is not
  * lost.
  *

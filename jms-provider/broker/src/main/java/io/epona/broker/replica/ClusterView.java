@@ -165,7 +165,7 @@ public record ClusterView(
 
         /**
          * Starts the key by which a node advertises the hash of a file's user names and roles, or permission rules.
-         * That hash is the rest of the key, whose value is 0, so that older nodes see no difference in their settings.
+         * That hash is the rest of the key, whose value is 0, so that it is no difference in the settings.
          */
         public static String meaningPrefix(String fileKey) {
             return "meaning " + fileKey + " ";

@@ -122,8 +122,9 @@ final class FollowerJournal {
         }
         // The leader has already copied the live records of that range to the end of the log.
         long unneeded = endOf(batch.dropped());
-        if (unneeded >= 0) {
-            ExpectedJournalStart.write(new JournalEffectSink(journal), progress.effectsVersion(), unneeded);
+        // An entry of version 6 has its own mark of the drop.
+        if (unneeded >= 0 && progress.effectsVersion() >= ExpectedJournalStart.SINCE_VERSION) {
+            ExpectedJournalStart.write(new JournalEffectSink(journal), unneeded);
         }
         progress.complete(new JournalEffectSink(journal), lastCommitted);
         journal.flush(DurabilityLevel.OS);

@@ -4,7 +4,7 @@ package io.epona.broker.replica;
  * The last committed batch in a node's journal.
  *
  * @param logPosition where the Raft log continues after that batch, or an earlier batch boundary
- * @param clusterId 0 until the cluster has activated effects version 8
+ * @param clusterId 0 before the first batch, and for a batch that was written before effects version 8
  * @param hash over the contents of all batches since then, in their order
  */
 public record LastCommittedJournalBatch(BatchId batchId, long logPosition, long clusterId, long hash) {

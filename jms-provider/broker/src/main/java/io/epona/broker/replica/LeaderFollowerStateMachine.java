@@ -64,7 +64,7 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
     /** Those of the same journal. */
     private volatile BackgroundJobs jobs;
 
-    private volatile int commonEffectsVersion = EffectsSchemaVersions.BASELINE;
+    private volatile int commonEffectsVersion = EffectsSchemaVersions.FLOOR;
     private final ClusterClock clock;
 
     private enum Membership {
@@ -247,7 +247,10 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
         return current == null ? EffectsSchemaVersions.BASELINE : current.effectsVersion();
     }
 
-    /** The highest effects version that all members have advertised since this node was elected. Never blocks. */
+    /**
+     * The highest effects version that all members have advertised since this node was elected, and at least the floor.
+     * Never blocks.
+     */
     public int commonEffectsVersion() {
         return commonEffectsVersion;
     }
@@ -278,7 +281,7 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
         LOGGER.info("term begins: term={} leads={}", term, isLeader);
         onDeposed();
         // A member may have been downgraded since this node last led.
-        commonEffectsVersion = EffectsSchemaVersions.BASELINE;
+        commonEffectsVersion = EffectsSchemaVersions.FLOOR;
         if (isLeader && awaitOpenJournal()) {
             follower.requireCommitted();
             clock.onElected();

@@ -181,8 +181,7 @@ final class ReplicatingLeaderJournal implements Journal {
         ReplicationBatchEncoder.Content content =
                 batch.take(clock.time(), dropped, nextClusterId(), lastProposed.hash());
         ReplicationBatchHeader header = content.link();
-        lastProposed = new LastCommittedJournalBatch(
-                batchId, logPosition, header == null ? 0 : header.clusterId(), header == null ? 0 : header.hash());
+        lastProposed = new LastCommittedJournalBatch(batchId, logPosition, header.clusterId(), header.hash());
         progress.appendCommitRecord(new JournalEffectSink(journal), lastProposed);
         sealedPosition = journal.seal();
         ProposedBatch proposal = new ProposedBatch(lastProposed, sealedPosition);
@@ -191,11 +190,10 @@ final class ReplicatingLeaderJournal implements Journal {
         consensus.propose(Place.of(batchId), content.bytes());
     }
 
-    /** The first leader whose effects version allows a cluster id chooses it. */
+    /** A leader chooses the cluster id if its journal has none. */
     private long nextClusterId() {
         long known = lastProposed.clusterId();
-        boolean isDue = known == 0 && progress.effectsVersion() >= ReplicationBatchHeader.SINCE_VERSION;
-        return isDue ? ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE) : known;
+        return known == 0 ? ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE) : known;
     }
 
     @Override

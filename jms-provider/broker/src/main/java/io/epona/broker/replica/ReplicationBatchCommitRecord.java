@@ -25,7 +25,7 @@ final class ReplicationBatchCommitRecord {
 
     /** Appends the record and returns its position. */
     long write(EffectSink sink, LastCommittedJournalBatch lastCommitted) {
-        // Until the cluster has an id, a resync may copy this record to a node of any release.
+        // The lowest version that has the fields, since the highest version in a journal counts as the active one.
         int version =
                 lastCommitted.clusterId() == 0 ? EffectsSchemaVersions.BASELINE : ReplicationBatchHeader.SINCE_VERSION;
         MutableDirectBuffer buffer = sink.claim(TYPE, version, LENGTH);

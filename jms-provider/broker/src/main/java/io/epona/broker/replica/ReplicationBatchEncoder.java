@@ -70,17 +70,13 @@ final class ReplicationBatchEncoder {
     /**
      * A complete batch.
      *
-     * @param link its first record; null if it has none
+     * @param link its first record
      */
     record Content(byte[] bytes, ReplicationBatchHeader link) {}
 
-    /**
-     * Completes the batch and starts a new one.
-     *
-     * @param clusterId 0 if the effects version does not allow a {@link ReplicationBatchHeader} yet
-     */
+    /** Completes the batch and starts a new one. */
     Content take(long timeMs, BatchId dropped, long clusterId, long previousHash) {
-        int recordsOffset = HEADER_LENGTH + (clusterId == 0 ? 0 : RecordPrefix.LENGTH + ReplicationBatchHeader.LENGTH);
+        int recordsOffset = HEADER_LENGTH + RecordPrefix.LENGTH + ReplicationBatchHeader.LENGTH;
         int batchLength = recordsOffset + length;
         for (int i = 0; i < longBodies.size(); i++) {
             batchLength = Math.addExact(batchLength, longBodies.get(i).length());
@@ -92,9 +88,6 @@ final class ReplicationBatchEncoder {
         batch.putLong(DROPPED_TERM_OFFSET, dropped.term(), ORDER);
         batch.putLong(DROPPED_SEQUENCE_OFFSET, dropped.sequence(), ORDER);
         moveRecords(batch, recordsOffset);
-        if (clusterId == 0) {
-            return new Content(bytes, null);
-        }
         ReplicationBatchHeader link = new ReplicationBatchHeader(
                 clusterId, previousHash, ReplicationBatchHeader.checksum(batch, recordsOffset));
         RecordPrefix.write(

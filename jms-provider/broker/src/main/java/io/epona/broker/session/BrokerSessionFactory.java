@@ -54,7 +54,7 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
         this.router = router;
         this.memory = memory;
         this.duplicateDetector = duplicateDetector;
-        this.validator = new SentMessageValidator(messageLimit, effects.versions(), statistics);
+        this.validator = new SentMessageValidator(messageLimit, statistics);
         this.received = new SendBatch(router.parser());
         this.flow = flow;
         this.removal = removal;

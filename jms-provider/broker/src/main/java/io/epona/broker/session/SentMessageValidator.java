@@ -3,7 +3,6 @@ package io.epona.broker.session;
 import io.epona.broker.destination.delivery.DeliveryStatistics;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
-import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
@@ -18,12 +17,10 @@ import io.epona.protocol.message.SenderStamper;
  */
 final class SentMessageValidator {
     private final int limit;
-    private final EffectsSchemaVersions versions;
     private final DeliveryStatistics statistics;
 
-    SentMessageValidator(int limit, EffectsSchemaVersions versions, DeliveryStatistics statistics) {
+    SentMessageValidator(int limit, DeliveryStatistics statistics) {
         this.limit = limit;
-        this.versions = versions;
         this.statistics = statistics;
     }
 
@@ -62,9 +59,8 @@ final class SentMessageValidator {
         } else if (!hasValidCompression(message)) {
             return new ProtocolViolationException(
                     ErrorCode.MALFORMED_FRAME,
-                    "compressed message declares an invalid length, or compression is not accepted yet: length="
-                            + message.length() + " limit=" + Protocol.MAX_MESSAGE_LENGTH + " effectsVersion="
-                            + versions.active());
+                    "compressed message declares an invalid length: length=" + message.length() + " limit="
+                            + Protocol.MAX_MESSAGE_LENGTH);
         }
         return null;
     }
@@ -77,12 +73,12 @@ final class SentMessageValidator {
      */
     void checkLimit(StoredMessage message, int growth) throws RequestRejectedException {
         int length = plainLength(message) - growth;
-        boolean isTooLong = length > activeLimit()
+        boolean isTooLong = length > limit
                 && length
                                 - SenderStamper.importAllowance(message.buffer(), message.offset(), message.length())
                                 - DuplicateIdProperties.trailLength(
                                         message.buffer(), message.offset(), message.length())
-                        > activeLimit();
+                        > limit;
         if (isTooLong || isOmitted(message)) {
             throw new RequestRejectedException(ErrorCode.MESSAGE_TOO_LONG, describeExcess(message, length));
         }
@@ -92,22 +88,12 @@ final class SentMessageValidator {
         if (isOmitted(message)) {
             return "message is too long for the broker that it was resent to: limit=" + limit;
         }
-        return length > limit
-                ? "message is too long: length=" + length + " limit=" + limit
-                : "message is too long until all nodes of the cluster are upgraded: length=" + length + " limit="
-                        + activeLimit() + " effectsVersion=" + versions.active();
-    }
-
-    private int activeLimit() {
-        return versions.allows(EffectsSchemaVersions.EXTERNAL_BODIES)
-                ? limit
-                : Math.min(limit, Protocol.MAX_MESSAGE_LENGTH);
+        return "message is too long: length=" + length + " limit=" + limit;
     }
 
     private boolean hasValidCompression(StoredMessage message) {
         return !MessageCompression.isCompressed(message.buffer(), message.offset(), message.length())
-                || versions.allows(EffectsSchemaVersions.COMPRESSION)
-                        && MessageCompression.hasValidLength(message.buffer(), message.offset(), message.length());
+                || MessageCompression.hasValidLength(message.buffer(), message.offset(), message.length());
     }
 
     private static int plainLength(StoredMessage message) {

@@ -24,16 +24,6 @@ public record Retention(long ms, long bytes) {
         return (ms | bytes) != 0;
     }
 
-    /**
-     * Whether a log segment is still retained, in a cluster with nodes that cannot retain per destination.
-     *
-     * @param ageMs the age of its newest record
-     * @param distance the bytes between its end and the end of the log
-     */
-    public boolean keeps(long ageMs, long distance) {
-        return isAny() && (ms == 0 || ageMs < ms) && (bytes == 0 || distance < bytes);
-    }
-
     Retention overriddenBy(DestinationProperties properties) {
         return new Retention(
                 Long.parseLong(properties.get(DestinationKey.RETENTION_MS, ms)),

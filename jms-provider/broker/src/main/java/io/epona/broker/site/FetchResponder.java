@@ -28,10 +28,9 @@ final class FetchResponder {
 
     SiteResponse respond(SiteRequest.Fetch fetch, SiteStatus standby, ShippedRecords buffer) {
         return ship(() -> {
-            if (standby.effectsVersion() < versions.active()) {
-                throw new SiteProblemException(
-                        SiteProblem.Kind.OLDER_VERSION,
-                        "primary=" + versions.active() + " standby=" + standby.effectsVersion());
+            if (standby.effectsVersion() < versions.writable()) {
+                SiteProblem problem = SiteProblem.ofVersions(versions.writable(), standby.effectsVersion());
+                throw new SiteProblemException(problem.kind(), problem.detail());
             }
             return shipper.fetch(fetch, standby, buffer);
         });

@@ -2,7 +2,6 @@ package io.epona.broker.site;
 
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.effects.SiteMarkedEncoder;
-import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.broker.storage.site.MarkId;
@@ -102,8 +101,7 @@ final class MarkWriter {
                 && !isReadWaiting
                 && !effects.reserve().isDiskFull()
                 && shippedSequence > 0
-                && shippedSequence < store.lastMark().sequence()
-                && effects.versions().allows(EffectsSchemaVersions.SITE_LOG_ENDS)) {
+                && shippedSequence < store.lastMark().sequence()) {
             isSuspended = true;
             request();
         }

@@ -1,7 +1,6 @@
 package io.epona.broker.site;
 
 import io.epona.broker.destination.policy.ShardMembership;
-import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.site.MarkId;
 import io.epona.broker.storage.site.SiteRole;
@@ -81,14 +80,9 @@ public final class PrimaryCuts {
      */
     boolean maySealShutdown() {
         return isReady()
-                && mayJournalSeal()
                 && partner.hasResponded()
                 && Integer.bitCount(membership.map().shards()) > 1
                 && ShardSets.contains(membership.map().shards(), membership.shard());
-    }
-
-    boolean mayJournalSeal() {
-        return effects.versions().allows(EffectsSchemaVersions.SITE_LOG_ENDS);
     }
 
     /** Notes that a client's frames may depend on what another shard has done beyond its {@link ShutdownSeal}. */

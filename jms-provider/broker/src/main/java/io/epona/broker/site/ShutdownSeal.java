@@ -179,7 +179,7 @@ public final class ShutdownSeal {
         if (heard.sequence() > Math.max(known.sequence(), revokedSequence)) {
             known = heard;
             boolean fits = heard.cut().toString().length() <= MAX_JOURNALED_LENGTH;
-            journal(fits && cuts.mayJournalSeal() ? heard : Seal.NONE);
+            journal(fits ? heard : Seal.NONE);
         }
     }
 

@@ -248,7 +248,7 @@ public final class SiteAgent {
     public void beforeCycle() {
         effects.requireNoGroup();
         siteJournal.poll();
-        if (role() == SiteRole.NONE && versions.allows(SiteStore.SINCE_VERSION) && startup.mayBeginDeployment()) {
+        if (role() == SiteRole.NONE && startup.mayBeginDeployment()) {
             long siteId = randomIds.getAsLong();
             history.gaps().onLeaderDrops(history.segments().dropped());
             siteJournal.write(new SiteState(
@@ -417,7 +417,11 @@ public final class SiteAgent {
         if (mismatch.exists() || !isFollowing() || epoch().supersedes(primary.epoch())) {
             return;
         }
-        if (response.chunk().isEmpty()) {
+        int version = response.status().effectsVersion();
+        if (primary.role() == SiteRole.PRIMARY && version < EffectsSchemaVersions.FLOOR) {
+            // Only the log is refused. The epochs of such a site count, so that it still fences a former primary.
+            diagnosis.setStreamProblem(SiteProblem.ofVersions(version, storableVersion()));
+        } else if (response.chunk().isEmpty()) {
             if (response.refusal().exists()) {
                 diagnosis.setStreamProblem(response.refusal());
             }
@@ -579,7 +583,7 @@ public final class SiteAgent {
                 phase,
                 mark.id(),
                 mark.timeMs(),
-                isPrimary ? versions.active() : storableVersion(),
+                isPrimary ? versions.writable() : storableVersion(),
                 isShipping() ? progress.lag() : partner.status().lag(),
                 partner.silentMs(),
                 diagnosis.problem(phase),

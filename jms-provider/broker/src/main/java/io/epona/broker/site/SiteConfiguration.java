@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 
 /**
  * Hashes of all that must be the same at both sites, and is not replicated. A part that one site does not report is not
- * compared: an earlier build reports neither, and an embedded broker may report no settings.
+ * compared: an embedded broker may report no settings.
  *
  * @param access of the users, permissions and quotas that are in force, by the name of their setting
  */

@@ -1,5 +1,6 @@
 package io.epona.broker.site;
 
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import java.util.Locale;
 
 /**
@@ -23,7 +24,7 @@ public record SiteProblem(Kind kind, String detail) {
         NO_PRIMARY("neither site is the primary"),
         NO_STANDBY("the other site is not a standby yet"),
         FENCED("the former primary is fenced"),
-        OLDER_VERSION("the standby cannot read the primary's effects version; upgrade it"),
+        OLDER_VERSION("the standby cannot follow the primary's effects version; upgrade the older site"),
         LOG_NOT_KEPT(
                 "the standby is too far behind, or the primary's disk is filling up, so the log is no longer kept for it"),
         CUT_OFF("the primary has dropped the log that the standby needs; reseed the standby"),
@@ -60,6 +61,14 @@ public record SiteProblem(Kind kind, String detail) {
         SiteProblem with(String detail) {
             return new SiteProblem(this, detail);
         }
+    }
+
+    /** The problem of a standby that cannot follow a primary because of these effects versions. */
+    static SiteProblem ofVersions(int primary, int standby) {
+        String remedy = Math.min(primary, standby) < EffectsSchemaVersions.FLOOR
+                ? "; it is too old for a rolling upgrade, so stop all nodes of both sites first"
+                : "";
+        return Kind.OLDER_VERSION.with("primary=" + primary + " standby=" + standby + remedy);
     }
 
     public boolean exists() {

@@ -12,7 +12,7 @@ import io.epona.protocol.shard.ShardCut;
  * @param state always durable, since the other site acts on it
  * @param mark the site's last mark. A standby reports, and thereby acknowledges, the last that it has durably applied
  * @param markTimeMs the time at which the primary wrote that mark
- * @param effectsVersion of a primary the active version, otherwise the highest that the site can store
+ * @param effectsVersion of a primary the version that it writes, otherwise the highest that the site can store
  * @param lag as the primary has last measured it
  * @param silentMs the time since the other site was last heard, or since this one started
  * @param logLength the size of the log, which a bootstrap copies; 0 from a release that does not report it

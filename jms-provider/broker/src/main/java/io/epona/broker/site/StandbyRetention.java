@@ -76,7 +76,7 @@ final class StandbyRetention {
     }
 
     private void drop(long position, SiteMark since) {
-        ExpectedJournalStart.write(new JournalEffectSink(journal), SiteStore.SINCE_VERSION, position);
+        ExpectedJournalStart.write(new JournalEffectSink(journal), position);
         // The state's only record may lie in a dropped segment.
         store.append(store.state().restorableFrom(since.sequence()), journal);
         if (!store.cutState().equals(CutState.NONE)) {

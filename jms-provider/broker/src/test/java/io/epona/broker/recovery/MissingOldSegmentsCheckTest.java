@@ -4,20 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.epona.broker.effects.MessageHeaderDecoder;
+import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.effects.NumbersGivenDecoder;
+import io.epona.broker.effects.NumbersGivenEncoder;
 import io.epona.broker.effects.SegmentsDroppedDecoder;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.storage.effect.EffectType;
-import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.ExpectedJournalStart;
 import io.epona.broker.storage.effect.JournalEffectSink;
-import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.SimulatedJournal;
-import io.epona.protocol.Durability;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -44,12 +43,21 @@ class MissingOldSegmentsCheckTest {
         }
     }
 
-    private void dropBefore(int version, long position) {
-        JournalEffectWriter effects = new JournalEffectWriter(Durability.OS);
-        effects.open(journal);
-        effects.versions().activate(version, effects);
-        effects.numbersGiven(1, 1);
-        ExpectedJournalStart.write(new JournalEffectSink(journal), version, position);
+    private void dropBefore(long position) {
+        ExpectedJournalStart.write(new JournalEffectSink(journal), position);
+    }
+
+    /** Version 6 marks a drop with a NumbersGiven. */
+    private void dropInVersion6() {
+        JournalEffectSink sink = new JournalEffectSink(journal);
+        MessageHeaderEncoder header = new MessageHeaderEncoder();
+        int length = MessageHeaderEncoder.ENCODED_LENGTH + NumbersGivenEncoder.BLOCK_LENGTH;
+        new NumbersGivenEncoder()
+                .wrapAndApplyHeader(sink.claim(NumbersGivenEncoder.TEMPLATE_ID, 6, length), sink.claimOffset(), header)
+                .lastMessage(1)
+                .lastDestination(1);
+        header.version(6);
+        sink.commit();
     }
 
     @Test
@@ -59,18 +67,18 @@ class MissingOldSegmentsCheckTest {
 
     @Test
     void shouldAcceptAStartUpToTheLastDrop() {
-        dropBefore(EffectsSchemaVersions.SUPPORTED, BASE - 1);
+        dropBefore(BASE - 1);
         assertThrows(JournalCorruptException.class, this::check);
-        dropBefore(EffectsSchemaVersions.SUPPORTED, BASE);
+        dropBefore(BASE);
         assertDoesNotThrow(() -> check());
         // A crash occurred before the file was deleted.
-        dropBefore(EffectsSchemaVersions.SUPPORTED, 2 * BASE);
+        dropBefore(2 * BASE);
         assertDoesNotThrow(() -> check());
     }
 
     @Test
     void shouldAcceptAnyStartAfterADropOfTheBaselineVersionUnlessAQueueIsUnknown() {
-        dropBefore(EffectsSchemaVersions.BASELINE, 1);
+        dropInVersion6();
         MessageQueue nameless = new MessageQueue(1, "number 1", true, queue -> {});
         assertDoesNotThrow(() -> check(nameless));
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.epona.broker.storage.effect.RecordPrefix;
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.DurabilityLevel;
 import io.epona.journal.DurabilityListener;
@@ -15,6 +16,7 @@ import io.epona.journal.SimulatedStore;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +49,15 @@ class BatchChainTest {
         return batch.take(0, BatchId.START, clusterId, previousHash);
     }
 
+    /** A batch as the versions before 8 have written it, without its first record. */
+    private static ReplicationBatchEncoder.Content unlinked(String record) {
+        byte[] linked = batch(CLUSTER, 0, record).bytes();
+        int linkLength = RecordPrefix.LENGTH + ReplicationBatchHeader.LENGTH;
+        byte[] bytes = Arrays.copyOfRange(linked, linkLength, linked.length);
+        System.arraycopy(linked, 0, bytes, 0, ReplicationBatchEncoder.HEADER_LENGTH);
+        return new ReplicationBatchEncoder.Content(bytes, null);
+    }
+
     private static NioBuffer wrap(byte[] bytes) {
         NioBuffer buffer = new NioBuffer();
         buffer.wrap(bytes);
@@ -69,14 +80,14 @@ class BatchChainTest {
 
     @Test
     void shouldRejectABatchOfAnotherHistoryOrCluster() throws Exception {
-        apply(1, batch(0, 0, "before the format is active"));
+        apply(1, unlinked("of version 7"));
         long hash = apply(2, batch(CLUSTER, 0, "a")).hash();
 
         assertEquals(
                 NodeResyncReason.DIVERGED,
                 rejection(3, batch(CLUSTER, batch(CLUSTER, 0, "b").link().hash(), "c")));
         assertEquals(NodeResyncReason.DIVERGED, rejection(3, batch(CLUSTER + 1, hash, "c")));
-        assertEquals(NodeResyncReason.DIVERGED, rejection(3, batch(0, 0, "c")));
+        assertEquals(NodeResyncReason.DIVERGED, rejection(3, unlinked("c")));
         assertEquals(CLUSTER, apply(3, batch(CLUSTER, hash, "c")).clusterId());
     }
 

@@ -240,7 +240,8 @@ final class BrokerSimulation implements FaultDriver {
         standby.ifPresent(ModelStandby::beforeOperation);
         if (Long.hashCode(seed) % REFINE_ONE_IN == 0) {
             // As after a burst of over a million messages per second, which would take too long here.
-            coverage.hasFineNumbers |= broker.core().numbers().refine();
+            broker.core().numbers().refine();
+            coverage.hasFineNumbers = true;
         }
     }
 

@@ -1,15 +1,10 @@
 package io.epona.broker.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.WireClient;
-import io.epona.broker.destination.delivery.MessageNumberSequence;
-import io.epona.broker.message.MessageAges;
 import io.epona.broker.message.MessageNumbers;
-import io.epona.broker.storage.effect.JournalEffectWriter;
-import io.epona.protocol.Durability;
 import io.epona.testing.Extended;
 import io.epona.testing.driver.ModelConsumerSpec;
 import io.epona.testing.driver.ModelDestinationName;
@@ -139,7 +134,7 @@ class FineNumbersTest {
         long firstMs = mark("first");
         broker.setClock(firstMs + 100);
         mark("coarse");
-        assertTrue(broker.core().numbers().refine());
+        broker.core().numbers().refine();
         broker.setClock(firstMs + 200);
         mark("fine");
 
@@ -151,15 +146,5 @@ class FineNumbersTest {
         assertEquals(List.of("restarted"), marksFrom(firstMs + 201));
         assertEquals(List.of("coarse", "fine", "restarted"), youngerThan(firstMs + 99));
         assertEquals(List.of("fine", "restarted"), youngerThan(firstMs + 101));
-    }
-
-    @Test
-    void shouldKeepCoarseNumbersUntilAllNodesKnowFineOnes() {
-        JournalEffectWriter effects = new JournalEffectWriter(Durability.OS);
-        MessageNumberSequence numbers =
-                new MessageNumberSequence(broker::nowMs, new MessageAges(broker::nowMs), effects, true);
-
-        assertFalse(numbers.refine());
-        assertFalse(MessageNumbers.isFine(numbers.take()));
     }
 }

@@ -94,6 +94,17 @@ class SiteProblemsTest {
     }
 
     @Test
+    void shouldDemandAFullStopOfAStandbyBelowTheFloor() {
+        standby.empty();
+        standby.setEffectsVersion(EffectsSchemaVersions.FLOOR - 1);
+        standby.start();
+        awaitProblem(Kind.OLDER_VERSION, standby);
+
+        assertStandbyStoresNothing(Kind.OLDER_VERSION);
+        assertRejected(primary, SiteAgent::switchOver, "stop all nodes of both sites first");
+    }
+
+    @Test
     void shouldRequestDamagedRecordsAgain() {
         SimulatedSiteLink link = sites.linkFrom(standby);
         link.alter(link::damage);

@@ -68,7 +68,7 @@ class ReasonTextsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"disk is full, DISK_FULL", "'broker is no shard, or a node is too old', OTHER"})
+    @CsvSource({"disk is full, DISK_FULL", "broker is no shard, OTHER"})
     void shouldDecodeWhyATargetIsNotReady(String reason, Kind expected) {
         assertEquals(
                 new MoveBlocker(expected, "shard=1 reason=\"" + reason + '"'),

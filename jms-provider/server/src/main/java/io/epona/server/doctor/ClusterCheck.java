@@ -24,7 +24,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
@@ -34,9 +33,6 @@ final class ClusterCheck {
     private static final String CLUSTER = "cluster";
     private static final int CONNECT_TIMEOUT_MS = 1_000;
     private static final int EXPIRY_WARNING_DAYS = 14;
-
-    /** Port offsets on which a follower receives the Raft log. Earlier builds echo no probe on them. */
-    private static final Set<Integer> UNPROBED_PORT_OFFSETS = Set.of(2, 3);
 
     private final Path root;
     private final DoctorReport report;
@@ -133,12 +129,9 @@ final class ClusterCheck {
             List<Integer> narrow = new ArrayList<>();
             for (int offset = 0; offset < ClusterMember.PORTS; offset++) {
                 InetSocketAddress address = new InetSocketAddress(socket.getInetAddress(), member.port() + offset);
-                if (UNPROBED_PORT_OFFSETS.contains(offset)) {
-                    continue;
-                }
                 if (!UdpReachabilityProbe.reaches(address, UdpReachabilityProbe.MIN_LENGTH)) {
                     blocked.add(address.getPort());
-                } else if (dropsLargeDatagrams(address, datagramLength)) {
+                } else if (!UdpReachabilityProbe.reaches(address, datagramLength)) {
                     narrow.add(address.getPort());
                 }
             }
@@ -154,7 +147,7 @@ final class ClusterCheck {
                         CLUSTER,
                         who + "does not respond over UDP: host=" + member.host() + " ports=" + blocked,
                         "open UDP " + member.port() + " to " + (member.port() + ClusterMember.PORTS - 1)
-                                + " between the nodes; nodes of older releases do not respond to this probe");
+                                + " between the nodes");
             }
         } catch (IOException e) {
             report.addFinding(
@@ -172,12 +165,6 @@ final class ClusterCheck {
                     + " address; otherwise open that TCP port between the nodes";
         }
         return "start it, or open that TCP port between the nodes";
-    }
-
-    /** An earlier build answers no padded probe, however short, so its silence says nothing about the network. */
-    private static boolean dropsLargeDatagrams(InetSocketAddress address, int length) throws IOException {
-        return UdpReachabilityProbe.reaches(address, UdpReachabilityProbe.MIN_LENGTH + 1)
-                && !UdpReachabilityProbe.reaches(address, length);
     }
 
     private void checkBuffer(String name) throws IOException {

@@ -123,9 +123,6 @@ final class JournalImportTarget implements MessageImportTarget {
     @Override
     public void begin() throws InvalidImportException {
         importer.begin(state);
-        if (cursors != null) {
-            cursors.begin();
-        }
     }
 
     @Override

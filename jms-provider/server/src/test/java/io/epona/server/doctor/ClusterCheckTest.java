@@ -3,7 +3,6 @@ package io.epona.server.doctor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.cluster.net.UdpReachabilityProbe;
 import io.epona.harness.Ports;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
@@ -18,6 +17,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,7 +46,7 @@ class ClusterCheckTest {
         return examination.findings().stream().map(HealthFinding::line).toList();
     }
 
-    /** A TCP port that responds to any request as a node of an early release does: with its number. */
+    /** A TCP port that responds to any request with a node's effects versions. */
     private static ServerSocket respondingNode() throws IOException {
         ServerSocket node = new ServerSocket(Ports.next(), BACKLOG, InetAddress.getLoopbackAddress());
         new Thread(() -> respond(node)).start();
@@ -67,7 +67,7 @@ class ClusterCheckTest {
     private static void respond(Socket caller) {
         try (caller) {
             if (caller.getInputStream().read() >= 0) {
-                caller.getOutputStream().write(new byte[Integer.BYTES]);
+                caller.getOutputStream().write(HexFormat.of().parseHex("464f524d" + "00000019" + "00000019"));
                 caller.getInputStream().readAllBytes();
             }
         } catch (IOException e) {
@@ -134,11 +134,6 @@ class ClusterCheckTest {
                 lines.get(0).matches(".*node 1 receives small datagrams, but no full-size.*length=1408.*"),
                 lines::toString);
         assertEquals(List.of(), findingsIfEchoedUpTo(1408));
-    }
-
-    @Test
-    void shouldNotBlameTheNetworkForAReleaseThatIgnoresPaddedProbes() throws Exception {
-        assertEquals(List.of(), findingsIfEchoedUpTo(UdpReachabilityProbe.MIN_LENGTH));
     }
 
     /** Node 1 swallows datagrams on one port, as a firewall does, and node 2 is down. */

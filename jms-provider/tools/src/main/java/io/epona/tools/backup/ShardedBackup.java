@@ -150,8 +150,7 @@ public final class ShardedBackup {
                 progress.onWarning("the shard serves no client until it is reconciled with the others; if that does not"
                         + " happen when it has started, run epona shards resume");
             } else {
-                progress.onWarning("the backup is of an older release, so the shard will serve clients although it may"
-                        + " lack newer subscriptions; run epona shards status before you let them publish");
+                throw new IOException("journal has no shard map: directory=" + journal);
             }
         });
     }

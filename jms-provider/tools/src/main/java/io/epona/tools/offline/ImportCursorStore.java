@@ -5,7 +5,6 @@ import io.epona.broker.destination.delivery.DuplicateFilter;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.selector.MessagePropertyReader;
 import io.epona.broker.recovery.BrokerState;
-import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.broker.storage.effect.RecordGroup;
@@ -118,11 +117,6 @@ public final class ImportCursorStore {
         ids.add(queue, DuplicateFilter.hashOf(ImportCursor.START_ID), true, 1, effects);
         ids.record(queue, effects);
         queues.addInt(queue);
-    }
-
-    /** Call it before the first {@link #write}, outside any record group. */
-    public void begin() {
-        effects.versions().activate(EffectsSchemaVersions.SUPPORTED, effects);
     }
 
     public DestinationUri queue() {

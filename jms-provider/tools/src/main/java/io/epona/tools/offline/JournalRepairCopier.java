@@ -5,6 +5,7 @@ import io.epona.broker.effects.NumbersGivenDecoder;
 import io.epona.broker.effects.SubscriptionCreatedDecoder;
 import io.epona.broker.storage.archive.HistoryGaps;
 import io.epona.broker.storage.effect.DestinationOrigin;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.ExpectedJournalStart;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.site.SiteRole;
@@ -150,7 +151,8 @@ public final class JournalRepairCopier implements JournalVisitor, AutoCloseable 
 
     /** The number of records appended. */
     public long recordCount() {
-        return recordCount;
+        // The first effect that the repair adds is preceded by the activation of the floor.
+        return recordCount + (effects.versions().active() < EffectsSchemaVersions.FLOOR ? 0 : 1);
     }
 
     @Override

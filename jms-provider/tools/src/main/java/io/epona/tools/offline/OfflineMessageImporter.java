@@ -6,7 +6,6 @@ import io.epona.broker.message.queue.QueueEntryDeadlines;
 import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.storage.body.ExternalBodyWriter;
-import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.HistoryRecordEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
@@ -204,7 +203,7 @@ public final class OfflineMessageImporter implements AutoCloseable {
     /** Creates the destinations and subscriptions, which must have no {@link #conflicts}. */
     public void begin(ExportedBrokerState source) throws InvalidImportException {
         exported = source;
-        if (isNew || !source.definitions().isEmpty()) {
+        if (isNew) {
             effects.versions().activate(EffectsSchemaVersions.SUPPORTED, effects);
         }
         definitions.writeDestinations(source);
@@ -233,11 +232,6 @@ public final class OfflineMessageImporter implements AutoCloseable {
             // Writing on until the journal fails would leave an unknown number of unconfirmed messages in it.
             sync();
             throw new IOException("disk is full: " + writer.journal().describeSpace());
-        }
-        if (message.needsExternalBody()) {
-            effects.versions().activate(EffectsSchemaVersions.EXTERNAL_BODIES, effects);
-        } else if (message.headers().isCompressed()) {
-            effects.versions().activate(EffectsSchemaVersions.COMPRESSION, effects);
         }
         if (message.branch() != null) {
             state.numbers().advanceTo(nowMs);
@@ -306,7 +300,7 @@ public final class OfflineMessageImporter implements AutoCloseable {
             state.numbers().advanceTo(nowMs);
         } else if (arrivalUs >= MessageNumbers.timeUs(state.numbers().last())) {
             if (MessageNumbers.isFine(sourceNumber)) {
-                refineNumbers();
+                state.numbers().refine();
             }
             state.numbers().resumeAfter(state.ages().rescale(sourceNumber) - 1);
         }
@@ -315,14 +309,9 @@ public final class OfflineMessageImporter implements AutoCloseable {
         return number;
     }
 
-    private void refineNumbers() {
-        effects.versions().activate(EffectsSchemaVersions.FINE_NUMBERS, effects);
-        state.numbers().refine();
-    }
-
     private void appendOriginal(ImportedMessage message, StoredMessage stored) {
         long rescheduledMs = message.history().rescheduledMs();
-        if (rescheduledMs != ImportedMessage.AS_SENT && effects.versions().allows(EffectType.HISTORY_RESCHEDULED)) {
+        if (rescheduledMs != ImportedMessage.AS_SENT) {
             new HistoryRecordEncoder(effects).rescheduled(new long[] {previousNumber}, new long[] {rescheduledMs});
         }
         List<Integer> requeued = IntStream.range(0, queues.size())
@@ -357,7 +346,7 @@ public final class OfflineMessageImporter implements AutoCloseable {
     public void finish() {
         if (isNew && exported.hasFineProgress()) {
             // Later messages must exceed that progress, even if no imported one has a fine number.
-            refineNumbers();
+            state.numbers().refine();
             effects.numbersGiven(state.numbers().last(), 0);
         }
         state.numbers().advanceTo(nowMs);

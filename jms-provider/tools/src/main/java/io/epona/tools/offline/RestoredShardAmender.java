@@ -42,7 +42,6 @@ public final class RestoredShardAmender {
                 throw new IOException("journal has no shard map: directory=" + directory);
             }
             effects.open(writer.journal());
-            effects.versions().activate(ShardMembership.EFFECTS_VERSION, effects);
             rollbacks.forEach(
                     xid -> new XaBranchRecordEncoder(effects).completed(xid, BranchOutcome.ROLLED_BACK, timeMs, 0));
             countMovesFromNow(shards, effects);
@@ -58,14 +57,14 @@ public final class RestoredShardAmender {
      * Flags a shard that is restored alone, so that it serves no client until it has been reconciled with the others.
      *
      * @param timeMs the time of the backup
-     * @return false if the backup is of an older build, whose nodes could not read the flag
+     * @return false if the journal has no shard map
      */
     public static boolean markRestored(Path directory, long timeMs) throws IOException {
         ShardMembership shards = new ShardMembership();
         JournalEffectWriter effects = new JournalEffectWriter(Durability.FSYNC);
         try (BlockingJournalWriter writer = BlockingJournalWriter.open(
                 JournalConfig.builder(directory).build(), view -> read(view, shards, effects))) {
-            if (shards.map() == null || !effects.versions().allows(EffectType.DEFINITION_CHANGED)) {
+            if (shards.map() == null) {
                 return false;
             }
             effects.open(writer.journal());

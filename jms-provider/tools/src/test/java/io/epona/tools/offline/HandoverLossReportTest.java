@@ -171,7 +171,6 @@ class HandoverLossReportTest {
                 JournalConfig.builder(directory).segmentLength(64 * 1024).build())) {
             JournalEffectWriter effects = new JournalEffectWriter(Durability.OS);
             effects.open(writer.journal());
-            effects.versions().activate(SiteStore.SINCE_VERSION, effects);
             SiteStore.override(
                     new SiteState(
                             1, 1, SiteRole.PRIMARY, new SiteEpoch(1, 1, NOW_MS, SiteEpoch.ForcedPromotion.NONE), 0),

@@ -201,9 +201,9 @@ class OfflineMessageImporterTest {
         Map<String, Object> fields =
                 Map.of("schedule", 7L, "name", "report", "cron", "0 6 * * *", "zone", "UTC", "destination", "jobs");
         assertEquals(
-                List.of(EffectType.SCHEDULE_CREATED),
+                List.of(EffectType.FORMAT_ACTIVATED, EffectType.SCHEDULE_CREATED),
                 found.stream().map(JournalEffectDescription::effectType).toList());
-        assertEquals(fields, found.get(0).row().toMap());
+        assertEquals(fields, found.get(1).row().toMap());
     }
 
     private record Tally(JournalContentSummary content, JournalEffectDescriber journalEffectDescriber)

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster in memory in which, at first, a node supports the baseline effects version only. */
+/** A cluster in memory in which, at first, a node supports only the floor of the effects versions. */
 class FormatGuardTest {
     private static final int SEGMENT_LENGTH = 65_536;
 
@@ -35,7 +35,7 @@ class FormatGuardTest {
 
     @BeforeEach
     void startNodes() throws IOException {
-        cluster.advertise(EffectsSchemaVersions.BASELINE);
+        cluster.advertise(EffectsSchemaVersions.FLOOR);
         nodes = new InMemoryNodes(
                 directory, cluster, builder -> builder.journal(journal -> journal.segmentLength(SEGMENT_LENGTH)));
         nodes.elect(0);
@@ -51,10 +51,10 @@ class FormatGuardTest {
         passUntilCompacted();
         nodes.elect(1);
 
-        assertEquals(EffectsSchemaVersions.BASELINE, leadersVersion());
+        assertEquals(EffectsSchemaVersions.FLOOR, leadersVersion());
         nodes.awaitSame();
         for (int node = 0; node < InMemoryNodes.COUNT; node++) {
-            assertEquals(EffectsSchemaVersions.BASELINE, cluster.activeEffectsVersion(node));
+            assertEquals(EffectsSchemaVersions.FLOOR, cluster.activeEffectsVersion(node));
         }
     }
 
@@ -70,13 +70,12 @@ class FormatGuardTest {
         cluster.advertise(EffectsSchemaVersions.SUPPORTED);
         awaitActivated();
         // As when a node is down.
-        cluster.advertise(EffectsSchemaVersions.BASELINE);
+        cluster.advertise(EffectsSchemaVersions.FLOOR);
         passUntilCompacted();
         nodes.awaitSame();
 
         for (int node : new int[] {1, 0}) {
             nodes.node(node).close();
-            // The only effect by which releases without the guard notice a newer version.
             assertTrue(hasActivation(node), "node " + node);
             nodes.start(node);
             nodes.elect(node);

@@ -68,9 +68,7 @@ class RollingUpgradeSystemTest {
             loads.add(new LedgerLoad(new EponaConnectionFactory(cluster.uri()), "new."));
             traffic.pass(SNAPSHOT_MIB);
             upgrade(leader, cluster.others(leader));
-            if (release.effectsVersion() < EffectsSchemaVersions.SUPPORTED) {
-                rejectDowngrade(cluster.others(awaitLeader()).get(0));
-            }
+            rejectDowngrade(cluster.others(awaitLeader()).get(0));
             for (LedgerLoad load : loads) {
                 FaultLogClock.print(
                         "ledger balances: longestPauseMs=" + load.takeLongestPauseMs() + " confirmed=" + load.finish());
@@ -152,7 +150,6 @@ class RollingUpgradeSystemTest {
         loads.forEach(load -> cluster.await("clients make progress", load.progress()));
     }
 
-    /** The oldest releases have no {@code /api/cluster}. */
     private ClusterNodeProcess awaitLeader() {
         List<ClusterNodeProcess> ready = new ArrayList<>();
         cluster.await("a node is ready", () -> {

@@ -107,9 +107,7 @@ final class DuplicateIdHandover {
             if (name == null || !detectionOf(name).isOn()) {
                 each.remove();
             } else if (!ShardSets.contains(targets, copy.target())) {
-                omitted = omitted.isEmpty()
-                        ? describe(name, copy, "a shard is not ready, or has a node that is too old")
-                        : omitted;
+                omitted = omitted.isEmpty() ? describe(name, copy, "a shard is not ready") : omitted;
             } else {
                 String reason = refusal != null && refusal.isRecent(nowNs) ? refusal.reason() : vetoes.apply(name);
                 if (reason == null) {

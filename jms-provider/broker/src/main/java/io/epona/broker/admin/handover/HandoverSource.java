@@ -17,7 +17,6 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.ConnectionAuthorizer;
 import io.epona.broker.session.DeliveryRecall;
 import io.epona.broker.storage.body.ExternalBodyStore;
-import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.handover.OutgoingHandover.TakenMessage;
@@ -336,9 +335,7 @@ public final class HandoverSource implements CrossShardMover.TransferSource {
             return null;
         }
         DuplicateIdHandover.Step step = duplicateIds.next(
-                effects.versions().allows(EffectType.HANDOVER_TAKEN) ? selection.targets() : 0,
-                name -> authorizer.mayAdminister(name) ? null : NOT_ALLOWED,
-                loop.nanoTime());
+                selection.targets(), name -> authorizer.mayAdminister(name) ? null : NOT_ALLOWED, loop.nanoTime());
         if (step.copy() == null) {
             return step.blocker().isEmpty()
                     ? BacklogOffer.completeWithout(step.omitted())
@@ -374,9 +371,7 @@ public final class HandoverSource implements CrossShardMover.TransferSource {
 
     /** Why nothing of a destination may be taken for a target now; null if it may. */
     private String veto(ConnectionAuthorizer authorizer, QueueName name, int target, BacklogSelection selection) {
-        if (!effects.versions().allows(EffectType.HANDOVER_TAKEN)) {
-            return "a node of this shard is too old for a handover";
-        } else if (!authorizer.mayAdminister(name)) {
+        if (!authorizer.mayAdminister(name)) {
             return NOT_ALLOWED;
         }
         return ShardSets.contains(selection.targets(), target) ? null : "shard " + target + " is not ready";

@@ -8,7 +8,6 @@ import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.ConnectionAuthorizer;
 import io.epona.broker.storage.body.ExternalBodyStore;
-import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.WriteDurabilityScope;
 import io.epona.broker.storage.reserve.DiskUse;
@@ -85,13 +84,9 @@ public final class HandoverTarget {
                 () -> request.respond(socket -> HandoverResponseEncoder.put(socket, request.number(), receipt)));
     }
 
-    private boolean isSupported() {
-        return shards.map() != null && effects.versions().allows(EffectType.HANDOVER_RECEIVED);
-    }
-
     private BacklogReceipt prepare(long expected) {
-        if (!isSupported()) {
-            return new BacklogReceipt(0, TransferOutcome.REFUSED, 0, "broker is no shard, or a node is too old");
+        if (shards.map() == null) {
+            return new BacklogReceipt(0, TransferOutcome.REFUSED, 0, "broker is no shard");
         } else if (expected > shards.incoming().expected() && shards.arriving() == null) {
             shards.incoming().expect(expected, effects);
         }
@@ -101,7 +96,7 @@ public final class HandoverTarget {
     }
 
     private BacklogReceipt receive(AdminRequest request, TransferFragment fragment) throws RequestRejectedException {
-        if (!isSupported()
+        if (shards.map() == null
                 || fragment.target() != shards.shard()
                 || fragment.source() == shards.shard()
                 || fragment.source() >= ShardMap.MAX_SHARDS

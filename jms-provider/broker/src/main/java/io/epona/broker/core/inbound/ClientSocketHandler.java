@@ -15,7 +15,6 @@ import io.epona.broker.session.ShardAccess;
 import io.epona.broker.session.SlowConsumerEvent;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.session.outbound.ClientSocket;
-import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.reserve.ReservePause;
 import io.epona.broker.users.SecurityAuditLog;
@@ -355,7 +354,7 @@ public final class ClientSocketHandler {
                         heartbeatMs,
                         settings.resumeGraceMs(),
                         checksSends,
-                        effects.versions().allows(EffectsSchemaVersions.COMPRESSION),
+                        true,
                         hasMap,
                         settings.limits().messageSize(),
                         access.users().verifiesSenders(),

@@ -5,7 +5,6 @@ import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.session.BrokerConnection;
 import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.body.ExternalBodyWriter;
-import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.Protocol;
@@ -23,18 +22,12 @@ public final class LargeSendReceiver {
     private final int wholeFrameLimit;
     private final int messageLimit;
     private final ExternalBodyStore bodies;
-    private final EffectsSchemaVersions versions;
     private final ProducerThrottle throttle;
 
-    public LargeSendReceiver(
-            CoreSettings settings,
-            ExternalBodyStore bodies,
-            EffectsSchemaVersions versions,
-            ProducerThrottle throttle) {
+    public LargeSendReceiver(CoreSettings settings, ExternalBodyStore bodies, ProducerThrottle throttle) {
         this.wholeFrameLimit = settings.isDurable() ? settings.wholeFrameLimit() : Integer.MAX_VALUE;
         this.messageLimit = settings.limits().messageSize();
         this.bodies = bodies;
-        this.versions = versions;
         this.throttle = throttle;
     }
 
@@ -61,7 +54,6 @@ public final class LargeSendReceiver {
         int exempt =
                 SenderStamper.importAllowance(message) + DuplicateIdProperties.trailLength(message, new ValueReader());
         boolean isStored = messageLength - exempt <= messageLimit
-                && versions.allows(EffectsSchemaVersions.EXTERNAL_BODIES)
                 && connection.authorizer().maySend(destination)
                 && throttle.reserve().admit(DiskUse.BODY, 1, messageLength);
         return isStored ? bodies.begin(message.length(EncodedMessage.MessagePart.BODY)) : null;

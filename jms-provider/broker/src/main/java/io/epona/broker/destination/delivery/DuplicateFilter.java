@@ -8,7 +8,6 @@ import io.epona.broker.message.MessageGroupKey;
 import io.epona.broker.message.selector.MessagePropertyReader;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DuplicateDetection;
-import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.EncodedMessageCopier;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
@@ -66,11 +65,6 @@ public final class DuplicateFilter {
         this.effects = effects;
     }
 
-    /** Whether the journal can record ids. In a cluster, that needs the support of all nodes. */
-    public boolean isSupported() {
-        return effects.versions().allows(EffectType.DUPLICATE_IDS_ADDED);
-    }
-
     /** The id of a message, or null if it has none or its destination does not check it. */
     public String idOf(SendDestination destination, StoredMessage message) {
         return readId(destination, parser.parse(message, parsed));
@@ -125,7 +119,6 @@ public final class DuplicateFilter {
      */
     public void admit(SendDestination destination, SentMessage message, boolean knowsIdSlot)
             throws RequestRejectedException {
-        requireSupport();
         if (shards.map() != null
                 && !isImported(message.stored())
                 && shards.map()
@@ -144,16 +137,6 @@ public final class DuplicateFilter {
     public UUID checkedId(SendDestination destination, SentMessage message) {
         String id = message.duplicateId(destination, this);
         return id == null || isImported(message.stored()) ? null : hash(id);
-    }
-
-    /** Rejects a request that needs duplicate detection while the journal cannot record ids. */
-    public void requireSupport() throws RequestRejectedException {
-        if (!isSupported()) {
-            throw new RequestRejectedException(
-                    ErrorCode.NOT_SUPPORTED,
-                    "duplicate detection needs all nodes of the cluster upgraded: effectsVersion="
-                            + effects.versions().active() + " needed=" + EffectType.DUPLICATE_IDS_ADDED.sinceVersion());
-        }
     }
 
     /**

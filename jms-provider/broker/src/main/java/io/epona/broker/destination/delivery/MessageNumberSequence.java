@@ -2,8 +2,6 @@ package io.epona.broker.destination.delivery;
 
 import io.epona.broker.message.MessageAges;
 import io.epona.broker.message.MessageNumbers;
-import io.epona.broker.storage.effect.EffectType;
-import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.protocol.Durability;
 import java.util.concurrent.TimeUnit;
@@ -83,16 +81,11 @@ public final class MessageNumberSequence {
         return MessageNumbers.isFine(last) ? lastCoarse : last;
     }
 
-    /**
-     * Changes to fine numbers for good, unless another node of the cluster might not know them.
-     *
-     * @return whether the numbers are fine
-     */
-    public boolean refine() {
-        if (!MessageNumbers.isFine(last) && effects.versions().allows(EffectsSchemaVersions.FINE_NUMBERS)) {
+    /** Changes to fine numbers for good. */
+    public void refine() {
+        if (!MessageNumbers.isFine(last)) {
             resumeAfter(MessageNumbers.refine(last));
         }
-        return MessageNumbers.isFine(last);
     }
 
     /** Ensures that later numbers are greater than those of any earlier time, and returns the number of this one. */
@@ -127,8 +120,7 @@ public final class MessageNumberSequence {
     }
 
     private void writeWatermark() {
-        // In earlier versions, this effect means that segments were dropped.
-        if (isJournalDurable && !effects.isGroupOpen() && effects.versions().allows(EffectType.SEGMENTS_DROPPED)) {
+        if (isJournalDurable && !effects.isGroupOpen()) {
             watermark = last;
             effects.require(Durability.OS).run(() -> effects.numbersGiven(last, 0));
         }

@@ -5,8 +5,6 @@ import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.storage.batch.BatchTargets;
 import io.epona.broker.storage.batch.MessageBatchRecordBuilder;
-import io.epona.broker.storage.effect.EffectType;
-import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.JournalMessageRecord;
@@ -145,8 +143,7 @@ public final class MessageRelocator {
     public void relocateFound(long number, StoredMessage message, boolean wasSpilled) {
         // A message that is left only in non-durable subscriptions, or as a replaced value, must not survive a restart.
         boolean isSpilled = wasSpilled || targets.isEmpty();
-        long copy = effects.versions().allows(EffectsSchemaVersions.SHORT_RELOCATIONS)
-                        && isCopiedAsSent(message, -ORIGIN_LENGTH)
+        long copy = isCopiedAsSent(message, -ORIGIN_LENGTH)
                 ? effects.messageRelocatedAsSent(number, isSpilled, targets, message)
                 : effects.messageRelocated(number, isSpilled, targets, histories, duesMs, message);
         repoint(found, copy);
@@ -160,8 +157,7 @@ public final class MessageRelocator {
     public void relocateCommitted(long number, StoredMessage message, int destination) {
         if (targets.isEmpty()
                 || message.length() > MessageBatchRecordBuilder.MAX_MESSAGES_LENGTH / 2
-                || message.externalBody() != null
-                || !effects.versions().allows(EffectType.MESSAGE_BATCH)) {
+                || message.externalBody() != null) {
             relocateFound(number, message, false);
         } else if (isCopiedAsSent(message, 0)) {
             if (destination != runDestination || !messageBatchRecordBuilder.hasRoomFor(message.length())) {
@@ -219,9 +215,9 @@ public final class MessageRelocator {
     }
 
     private void addToRun(long number, StoredMessage message) {
-        if (runEnds.isEmpty() || number != runNumber + runEnds.size() || !tryAddTargets()) {
+        if (runEnds.isEmpty() || number != runNumber + runEnds.size() || !runTargets.tryAdd(targets)) {
             endRun();
-            tryAddTargets();
+            runTargets.tryAdd(targets);
             runNumber = number;
         }
         messageBatchRecordBuilder.add(message.buffer(), message.offset(), message.length(), message.checksumToKeep());
@@ -261,10 +257,6 @@ public final class MessageRelocator {
     /** A due time that has passed means the same as none, unless the clock is set back. */
     private boolean isDueOnFullDisk() {
         return effects.reserve().isDiskFull() && encoded.dueMs() <= clock.time();
-    }
-
-    private boolean tryAddTargets() {
-        return runTargets.tryAdd(targets, effects.versions().allows(EffectsSchemaVersions.SELECTIVE_BATCHES));
     }
 
     /** Writes the messages that wait to form a batch, before the queues may change. Returns whether there were any. */

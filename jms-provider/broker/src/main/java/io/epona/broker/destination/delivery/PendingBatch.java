@@ -6,8 +6,6 @@ import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.storage.archive.HistoryGaps;
 import io.epona.broker.storage.batch.BatchTargets;
 import io.epona.broker.storage.batch.MessageBatchRecordBuilder;
-import io.epona.broker.storage.effect.EffectType;
-import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.ProducerSequence;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
@@ -60,8 +58,7 @@ final class PendingBatch {
      */
     void begin(SendDestination runDestination, int count, ProducerSequence first) {
         assert record.count() == 0 : "previous run was not stored";
-        boolean isShared =
-                count > 1 && appender.isJournalDurable() && effects.versions().allows(EffectType.MESSAGE_BATCH);
+        boolean isShared = count > 1 && appender.isJournalDurable();
         destination = isShared ? runDestination : null;
         origin = first;
     }
@@ -98,7 +95,7 @@ final class PendingBatch {
             return true;
         }
         MessageAppender.listDurable(queues, durable);
-        boolean isAdded = targets.tryAdd(durable, effects.versions().allows(EffectsSchemaVersions.SELECTIVE_BATCHES));
+        boolean isAdded = targets.tryAdd(durable);
         if (isAdded) {
             entries.add(message, queues);
         }

@@ -8,7 +8,6 @@ import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueDeliveryView;
 import io.epona.broker.storage.effect.ConnectionId;
 import io.epona.broker.storage.effect.DeliveryRangeStore;
-import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.broker.storage.reserve.DiskUse;
@@ -27,7 +26,7 @@ import org.agrona.concurrent.EpochClock;
  * holds, the messages within the bound are flagged. Their delivery attempts are unchanged. Event loop only.
  *
  * <p>A <i>coarse flag</i> covers all messages up to a number. It is journaled as the attachment of a
- * {@linkplain ConnectionId#ofRedeliveryFlag reserved connection id}, which is small and which older nodes can read. It
+ * {@linkplain ConnectionId#ofRedeliveryFlag reserved connection id}, which is small enough for a full disk. It
  * also stands in for the delivery counts that a full disk has no room for. It then takes effect only at the next
  * restart, since the counts are exact until then.
  */
@@ -147,17 +146,12 @@ public final class RedeliveryFlags {
         long nowMs = Math.max(clock.time(), MessageNumbers.timeMs(numbers.last()));
         PriorityRanges messages = QueueDeliveryView.dueBy(queue, possible, nowMs + CLOCK_SKEW_MS);
         queue.flag(messages);
-        if (!mayWriteRanges() || effects.reserve().isDiskFull()) {
+        if (effects.reserve().isDiskFull()) {
             effects.writeRedeliveryFlags(() -> journalCoarse(queue, messages.highest()));
         } else if (!messages.isEmpty()) {
             PriorityRanges earlier = QueueDeliveryView.dueBy(queue, flagged.get(queue.number()), Long.MAX_VALUE);
             effects.writeRedeliveryFlags(() -> flagged.set(queue.number(), earlier.union(messages), effects));
         }
-    }
-
-    /** An older node would deliver beyond a bound if it became the leader. */
-    private boolean mayWriteRanges() {
-        return effects.versions().allows(EffectType.DELIVERY_RANGES_SET);
     }
 
     /** Called before a consumer's attachment is journaled, so that the queue's bound shares its fsync. */
@@ -190,7 +184,7 @@ public final class RedeliveryFlags {
     }
 
     private void review(MessageQueue queue) {
-        if (mayWriteRanges() && !queue.isDiscarded() && !isStopped) {
+        if (!queue.isDiscarded() && !isStopped) {
             queue.horizon()
                     .review(
                             effects.durablePosition(),
@@ -247,7 +241,7 @@ public final class RedeliveryFlags {
     public void onStopping() {
         isStopped = true;
         for (MessageQueue queue : destinations.durableQueues()) {
-            if (queue.horizon() != null && queue.messageCount() > 0 && mayWriteRanges()) {
+            if (queue.horizon() != null && queue.messageCount() > 0) {
                 PriorityRanges held = QueueDeliveryView.inFlight(queue).union(unreported(queue));
                 if (effects.reserve().admit(DiskUse.DELIVERY_COUNTS, 1, DeliveryRangeStore.lengthOf(held))) {
                     bounds.set(queue.number(), held, effects);

@@ -236,7 +236,7 @@ public final class SentMessageRouter {
             } else if (id != null || !batch.tryAdd(i, message, queues)) {
                 batch.store();
                 ProducerSequence own = origin == null ? null : origin.plus(i);
-                areStored &= id == null || !duplicates.isSupported()
+                areStored &= id == null
                         ? appender.append(destination, queues, message, own)
                         : appendUnlessDuplicate(destination, queues, message, id, own);
             }

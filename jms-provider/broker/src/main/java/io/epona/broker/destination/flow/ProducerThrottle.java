@@ -13,12 +13,11 @@ import io.epona.protocol.reason.ReasonTexts;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * The capacity that all producers share. Withholds all credit while the journal or the message memory is saturated or
- * the message numbers cannot keep up. Event loop only.
+ * The capacity that all producers share. Withholds all credit while the journal or the message memory is saturated.
+ * Event loop only.
  */
 public final class ProducerThrottle {
 
@@ -48,7 +47,7 @@ public final class ProducerThrottle {
     private final InMemoryMessageStore memory;
     private final boolean canSpill;
     private final HeapBudget heap;
-    private final BooleanSupplier refineNumbers;
+    private final Runnable refineNumbers;
     private final DestinationSendGate journalGate;
     private final Set<Waiter> waiting = new LinkedHashSet<>();
 
@@ -56,9 +55,8 @@ public final class ProducerThrottle {
     private long excess;
 
     private long excessUs;
-    private boolean isReopenScheduled;
 
-    /** @param refineNumbers changes to fine message numbers if possible, and returns whether they are fine */
+    /** @param refineNumbers changes to fine message numbers */
     public ProducerThrottle(
             BrokerEventLoop loop,
             Journal journal,
@@ -66,7 +64,7 @@ public final class ProducerThrottle {
             InMemoryMessageStore memory,
             CoreSettings settings,
             EpochClock clock,
-            BooleanSupplier refineNumbers) {
+            Runnable refineNumbers) {
         this.refineNumbers = refineNumbers;
         this.loop = loop;
         this.excessUs = TimeUnit.NANOSECONDS.toMicros(loop.nanoTime());
@@ -89,6 +87,7 @@ public final class ProducerThrottle {
 
     /** Whether producers must wait. If so, the waiter is granted credit when there is room again. */
     public boolean mustWait(Waiter waiter) {
+        refineIfRateExceeded();
         boolean isClosed = isClosed();
         if (isClosed) {
             waiting.add(waiter);
@@ -97,7 +96,7 @@ public final class ProducerThrottle {
     }
 
     private boolean isClosed() {
-        return journal.isSaturated() || memory.isFull() && (!canSpill || journal.isFull()) || isRateExceeded();
+        return journal.isSaturated() || memory.isFull() && (!canSpill || journal.isFull());
     }
 
     /**
@@ -125,22 +124,16 @@ public final class ProducerThrottle {
     }
 
     /**
-     * Whether more than a million messages arrive per second, and the numbers must stay coarse for an older node. They
-     * would run ahead of the clock, and a restart could reuse those of lost messages.
+     * Changes to fine numbers if more than a million messages arrive per second. Coarse ones would run ahead of the
+     * clock, and a restart could reuse those of lost messages.
      */
-    private boolean isRateExceeded() {
+    private void refineIfRateExceeded() {
         long nowUs = TimeUnit.NANOSECONDS.toMicros(loop.nanoTime());
         excess = Math.max(0, excess - (nowUs - excessUs));
         excessUs = nowUs;
-        if (excess <= BURST || refineNumbers.getAsBoolean()) {
-            return false;
+        if (excess > BURST) {
+            refineNumbers.run();
         }
-        if (!isReopenScheduled) {
-            // A duty cycle follows every timer.
-            isReopenScheduled = true;
-            loop.schedule(TimeUnit.MICROSECONDS.toMillis(excess - BURST) + 1, () -> isReopenScheduled = false);
-        }
-        return true;
     }
 
     /** Whether the write backlog is large enough for background work to pause briefly. */

@@ -2,7 +2,6 @@ package io.epona.broker.destination.policy;
 
 import io.epona.broker.effects.DefinitionChangedDecoder;
 import io.epona.broker.message.queue.MessageQueue;
-import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.effect.RewriteBudget;
@@ -86,7 +85,7 @@ public final class DefinitionChangeLog implements JournaledState {
         return byKey.containsKey(key) && byKey.get(key).timeMs() > stableSinceMs;
     }
 
-    /** Journals a change that has just been made, unless an older node may read the record or the disk is full. */
+    /** Journals a change that has just been made, unless the disk is full. */
     public void add(DefinitionKey key, DefinitionChange change) {
         if (isRecording()) {
             long timeUs = Math.max(clock.time() * US_PER_MS, byTime.isEmpty() ? 0 : byTime.lastKey() + 1);
@@ -95,8 +94,7 @@ public final class DefinitionChangeLog implements JournaledState {
     }
 
     private boolean isRecording() {
-        return journal.versions().allows(EffectType.DEFINITION_CHANGED)
-                && !journal.reserve().isDiskFull();
+        return !journal.reserve().isDiskFull();
     }
 
     /** Whether a definition has a change of this time or later, or changes go unrecorded now. */

@@ -24,9 +24,6 @@ import java.util.stream.Stream;
 
 /** The routes of all destinations, with their selectors parsed. Event loop only. */
 public final class RouteTable {
-    /** The first effects version whose brokers know routes. An older one stops at a property that it does not know. */
-    public static final int EFFECTS_VERSION = 14;
-
     private final Map<QueueName, List<Entry>> bySource = new LinkedHashMap<>();
     private final PatternTree<QueueName> wildcardSources = new PatternTree<>();
     private final PatternTree<Entry> queueTargets = new PatternTree<>();

@@ -1,7 +1,6 @@
 package io.epona.broker.destination.policy;
 
 import io.epona.broker.effects.ShardMapSetDecoder;
-import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.effect.RewriteBudget;
@@ -20,9 +19,6 @@ import java.util.function.Consumer;
 
 /** Which shard of which deployment this broker is, if any, and the journal record of that. Event loop only. */
 public final class ShardMembership implements JournaledState {
-    /** The first effects version with shards. */
-    public static final int EFFECTS_VERSION = EffectType.SHARD_MAP_SET.sinceVersion();
-
     /** The reason for rejecting a request while {@link #isRestored}. */
     public static final String RESTORED = "shard was restored alone, and lacks the changes of the others until it is"
             + " reconciled; if that does not happen by itself, run epona shards resume";

@@ -130,17 +130,6 @@ public final class CronExpression {
                 : ZonedDateTime.ofLocal(time, zone, null).toInstant();
     }
 
-    /**
-     * Whether a release that reads only effects version 6 may reject this expression, and with it the journal. Such a
-     * release accepts no range with Sunday at the wrong end, and mistakes six weekdays including Sunday for all seven.
-     */
-    public boolean needsEffectsVersion7() {
-        String weekdayField = text.strip().split("\\s+")[FIELDS - 1];
-        boolean hasSixDays = weekdays.cardinality() == DayOfWeek.SUNDAY.getValue() - 1;
-        return weekdayField.matches("(?i).*(-(SUN|0+\\b)|7-).*")
-                || hasSixDays && weekdays.get(DayOfWeek.SUNDAY.getValue()) && days.cardinality() < MAX_DAY;
-    }
-
     public ZoneId zone() {
         return zone;
     }

@@ -11,7 +11,6 @@ import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.RequestRejectedException;
-import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.GeneratedMessageEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.ProducerSequence;
@@ -245,12 +244,11 @@ public final class CronScheduler {
 
     /**
      * A restored shard may have a schedule that another has taken over, and a move's source must not add to the backlog
-     * that it hands over. Neither applies while this shard is too old for a handover.
+     * that it hands over.
      */
     private void checkIsPlacedHere(CronSchedule schedule) throws RequestRejectedException {
         ShardMembership shards = destinations.shards();
         if (shards.map() != null
-                && effects.versions().allows(EffectType.HANDOVER_TAKEN)
                 && !ShardSets.contains(
                         shards.map()
                                 .ruleFor(schedule.destination(), schedule.isForQueue())

@@ -10,7 +10,6 @@ import io.epona.broker.storage.archive.HistoryArchive;
 import io.epona.broker.storage.archive.HistoryRun;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.archive.RetainedDestination;
-import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.broker.storage.index.IndexedJournal;
@@ -105,9 +104,6 @@ public final class DestinationRetention implements HistoryArchiver {
      * @return whether another step should follow
      */
     public boolean step() {
-        if (!isEnabled()) {
-            return false;
-        }
         forgetDroppedPass();
         if (policies.update(pass == null ? 0 : pass.last())) {
             totals = null;
@@ -130,11 +126,6 @@ public final class DestinationRetention implements HistoryArchiver {
         archive.rewriteBefore(journal.appendPosition() - interval / 2, effects, budget);
         recordedPosition = budget.hasRefused() ? recordedPosition : journal.appendPosition();
         return budget.hasRefused() && !budget.isOutOfRoom();
-    }
-
-    @Override
-    public boolean isEnabled() {
-        return effects.versions().allows(EffectType.HISTORY_RETAINED);
     }
 
     @Override

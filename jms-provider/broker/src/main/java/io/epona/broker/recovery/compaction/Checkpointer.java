@@ -151,7 +151,7 @@ public final class Checkpointer {
         isCommitted = false;
         visitedCount = 0;
         writeNumbers();
-        logStart.writeAtLeast(sink, effects.versions().active(), journal.oldestPosition());
+        logStart.writeAtLeast(sink, journal.oldestPosition());
         statements = recorded.stream()
                 .flatMap(part -> part.checkpointSteps().stream())
                 .iterator();

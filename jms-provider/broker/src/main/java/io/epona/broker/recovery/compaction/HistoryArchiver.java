@@ -2,9 +2,6 @@ package io.epona.broker.recovery.compaction;
 
 /** Saves the retained messages of a segment that compaction is about to drop. Event loop only. */
 public interface HistoryArchiver {
-    /** Whether retention is per destination. A cluster retains whole segments until all its nodes support that. */
-    boolean isEnabled();
-
     /** Whether any destination has retention, or still has retained messages. */
     boolean isInUse();
 

@@ -498,7 +498,7 @@ public final class JournalCompactor {
             history.gaps().onLeaderDrops(history.lastDroppedWith(segmentEnd));
         }
         writeNumbers();
-        logStart.writeAtLeast(new JournalEffectSink(journal), effects.versions().active(), segmentEnd);
+        logStart.writeAtLeast(new JournalEffectSink(journal), segmentEnd);
         journal.dropBefore(segmentEnd);
         recorded.forEach(part -> part.forgetBefore(segmentEnd));
         compactedSize.forgetBefore(segmentEnd);

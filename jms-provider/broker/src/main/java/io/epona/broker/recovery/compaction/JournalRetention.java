@@ -1,7 +1,5 @@
 package io.epona.broker.recovery.compaction;
 
-import io.epona.broker.destination.policy.DestinationPolicyResolver;
-import io.epona.broker.settings.Retention;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.archive.SegmentMessageNumberRanges;
 import io.epona.broker.storage.site.SiteStore;
@@ -9,18 +7,15 @@ import io.epona.broker.transaction.large.LargeTransactionStore;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalSegment;
 import io.epona.logging.AsyncLogger;
-import java.util.List;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.EpochClock;
 
 /**
  * Determines what compaction must keep for replay and history although it is not live: the part of the log that readers
- * need, and the retained messages. Those are {@linkplain HistoryArchiver archived} or, in a cluster that cannot do that
- * yet, kept in whole segments. Event loop only.
+ * need, and the retained messages. Those are {@linkplain HistoryArchiver archived}. Event loop only.
  */
 public final class JournalRetention {
     private static final AsyncLogger LOGGER = AsyncLogger.of(JournalRetention.class);
-    private static final long UNKNOWN = -1;
 
     /** Copying live messages takes room for the segment that is copied, and for a dropped one that awaits removal. */
     static final int WORKING_SEGMENTS = 2;
@@ -35,15 +30,12 @@ public final class JournalRetention {
     private static final long ROOM_CHECK_MS = 100;
 
     private final Journal journal;
-    private final DestinationPolicyResolver policies;
+    private final LongSupplier pinned;
+    private final SiteStore site;
+    private final LargeTransactionStore large;
+    private final MessageHistoryMetadata history;
+    private final HistoryArchiver archiver;
     private final EpochClock clock;
-    private List<Retention> retentions;
-    /** The bounds of the oldest retained segment. */
-    private long start;
-
-    private long end;
-    /** When the following segment was created, {@link #UNKNOWN} if there is none. */
-    private long endedMs;
 
     private long roomCheckedMs;
     private long checkedLogLength;
@@ -52,50 +44,41 @@ public final class JournalRetention {
     /** Retention was abandoned before this position because the disk was filling up. */
     private long abandonedEnd;
 
-    private LongSupplier pinned = () -> Long.MAX_VALUE;
-    private SiteStore site;
-    private LargeTransactionStore large;
-    private MessageHistoryMetadata history;
-    private HistoryArchiver archiver;
-
-    public JournalRetention(Journal journal, DestinationPolicyResolver policies, EpochClock clock) {
+    /** @param pinned the oldest position that a reader has pinned, or {@link Long#MAX_VALUE} */
+    public JournalRetention(
+            Journal journal,
+            LongSupplier pinned,
+            SiteStore site,
+            LargeTransactionStore large,
+            MessageHistoryMetadata history,
+            HistoryArchiver archiver,
+            EpochClock clock) {
         this.journal = journal;
-        this.policies = policies;
+        this.pinned = pinned;
+        this.site = site;
+        this.large = large;
+        this.history = history;
+        this.archiver = archiver;
         this.clock = clock;
-    }
-
-    /** Also retains what readers have pinned, and the large transactions that were committed in the retained part. */
-    public void keepFor(
-            LongSupplier oldestPin,
-            SiteStore siteStore,
-            LargeTransactionStore largeStore,
-            MessageHistoryMetadata metadata,
-            HistoryArchiver historyArchiver) {
-        archiver = historyArchiver;
-        pinned = oldestPin;
-        site = siteStore;
-        large = largeStore;
-        history = metadata;
     }
 
     /** The first position that must stay in the log, or the append position if none must. */
     long start() {
-        return Math.min(startOfHistory(), site == null ? Long.MAX_VALUE : site.pinnedPosition());
+        return Math.min(startOfHistory(), site.pinnedPosition());
     }
 
     private long startOfHistory() {
         long pin = pinned.getAsLong();
-        boolean isInUse =
-                isArchiving() ? archiver.isInUse() : !policies.retentions().isEmpty();
+        boolean isInUse = archiver.isInUse();
         if (!isInUse && pin == Long.MAX_VALUE) {
             isCutShort = false;
             return journal.appendPosition();
         }
-        long wanted = isArchiving() ? pin : Math.min(startOfKept(), pin);
-        if (large != null && wanted >= journal.oldestEndPosition() && beginsNeededTransaction(wanted)) {
+        long wanted = pin;
+        if (wanted >= journal.oldestEndPosition() && beginsNeededTransaction(wanted)) {
             wanted = journal.oldestPosition();
         }
-        if (isArchiving() && isInUse) {
+        if (isInUse) {
             wanted = Math.min(wanted, archiver.countedPosition());
             isWarned &= isCutShort || journal.oldestPosition() <= abandonedEnd;
             checkDiskSpace(Math.max(journal.oldestPosition(), abandonedEnd));
@@ -103,7 +86,7 @@ public final class JournalRetention {
             checkDiskSpace(Math.max(wanted, abandonedEnd));
         }
         // Once there is space again, pins also protect abandoned segments that still exist.
-        return Math.max(wanted, isCutShort ? abandonedEnd : Math.min(abandonedEnd, isArchiving() ? wanted : pin));
+        return isCutShort ? Math.max(wanted, abandonedEnd) : wanted;
     }
 
     /** Whether the log is kept for anything that is reading it. */
@@ -113,11 +96,7 @@ public final class JournalRetention {
 
     /** Whether the disk is filling up, and compaction cannot make room without dropping history early. */
     boolean isShortened() {
-        return isArchiving() && isOldestAbandoned() && archiver.isHistoryInTheWay();
-    }
-
-    private boolean isArchiving() {
-        return archiver != null && archiver.isEnabled();
+        return isOldestAbandoned() && archiver.isHistoryInTheWay();
     }
 
     /** Whether the oldest segment must go although it is retained, because the disk is filling up. */
@@ -127,22 +106,22 @@ public final class JournalRetention {
 
     /** The size of the retained messages that compaction would have to copy. */
     long length() {
-        return isArchiving() && !isOldestAbandoned() ? archiver.retainedLength() : 0;
+        return isOldestAbandoned() ? 0 : archiver.retainedLength();
     }
 
     /** The size of the retained messages while they are giving way. They then count as garbage. */
     long abandonedLength() {
-        return isArchiving() && isOldestAbandoned() ? archiver.retainedLength() : 0;
+        return isOldestAbandoned() ? archiver.retainedLength() : 0;
     }
 
     /** Whether the oldest segment has some of them. */
     boolean isInOldest() {
-        return isArchiving() && !isOldestAbandoned() && archiver.isOldestRetained();
+        return !isOldestAbandoned() && archiver.isOldestRetained();
     }
 
     /** See {@link HistoryArchiver#archiveOldest}. */
     boolean archiveOldest(long appendLimit, long copiedLength, Runnable onCold) {
-        return !isArchiving() || archiver.archiveOldest(appendLimit, copiedLength, isOldestAbandoned(), onCold);
+        return archiver.archiveOldest(appendLimit, copiedLength, isOldestAbandoned(), onCold);
     }
 
     /**
@@ -191,48 +170,7 @@ public final class JournalRetention {
         }
     }
 
-    private long startOfKept() {
-        List<Retention> wanted = policies.retentions();
-        if (wanted.isEmpty()) {
-            return journal.appendPosition();
-        }
-        if (wanted != retentions || start < journal.oldestPosition()) {
-            retentions = wanted;
-            moveToSegment(journal.oldestPosition());
-        }
-        long nowMs = clock.time();
-        while (hasEnded() && !isKept(nowMs)) {
-            moveToSegment(end);
-            isWarned &= start < abandonedEnd;
-        }
-        return start;
-    }
-
     private String describe() {
         return journal.describeSpace() + " retainedLength=" + journal.logLength();
-    }
-
-    private void moveToSegment(long position) {
-        JournalSegment segment = journal.segment(position);
-        start = segment.basePosition();
-        end = start + segment.length();
-        endedMs = UNKNOWN;
-    }
-
-    /** Whether a newer segment exists. */
-    private boolean hasEnded() {
-        if (endedMs == UNKNOWN && journal.appendPosition() > end) {
-            endedMs = journal.segment(end).createdMs();
-        }
-        return endedMs != UNKNOWN;
-    }
-
-    private boolean isKept(long nowMs) {
-        for (int i = 0; i < retentions.size(); i++) {
-            if (retentions.get(i).keeps(nowMs - endedMs, journal.appendPosition() - end)) {
-                return true;
-            }
-        }
-        return false;
     }
 }

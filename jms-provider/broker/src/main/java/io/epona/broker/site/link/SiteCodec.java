@@ -59,7 +59,7 @@ final class SiteCodec {
     }
 
     static BlockWriter encode(SiteStatus status) {
-        // Earlier builds reject a phase that they do not know.
+        // The link's protocol has one phase for both.
         SitePhase phase = status.phase() == SitePhase.DRAINING ? SitePhase.STOPPING : status.phase();
         return new BlockWriter()
                 .block(encode(status.state()))
@@ -197,8 +197,8 @@ final class SiteCodec {
     }
 
     /**
-     * Encodes a problem. A kind that older builds lack is preceded by a substitute with the same message, which those
-     * releases read instead.
+     * Encodes a problem. In the link's protocol, a kind after {@link #LAST_COMMON_PROBLEM} is preceded by a substitute
+     * with the same message, for a site that does not know it.
      */
     private static BlockWriter encode(SiteProblem problem) {
         BlockWriter out = new BlockWriter();

@@ -54,8 +54,7 @@ public final class SegmentMessageNumberRanges {
         if (journal.appendPosition() <= markedEnd) {
             return;
         }
-        // In earlier versions, this effect means that segments were dropped.
-        if (markedEnd != UNKNOWN && effects.versions().allows(EffectType.SEGMENTS_DROPPED)) {
+        if (markedEnd != UNKNOWN) {
             effects.require(Durability.OS).run(() -> effects.numbersGiven(lastNumber.getAsLong(), 0));
         }
         // The starts of the new segments are still in memory, so their bounds cost no read now.

@@ -27,14 +27,13 @@ public final class BatchTargets {
     /**
      * Adds the queues of the next message. Always succeeds for the first.
      *
-     * @param mayDiffer whether they may differ from those of the earlier messages
      * @return false if the message needs another record; nothing has changed then
      */
-    public boolean tryAdd(IntArrayList targets, boolean mayDiffer) {
+    public boolean tryAdd(IntArrayList targets) {
         if (messageCount == 0) {
             targets.forEachOrderedInt(queues::addInt);
         } else if (!selections.isEmpty() || !queues.equals(targets)) {
-            if (!mayDiffer || !hasRoomFor(targets)) {
+            if (!hasRoomFor(targets)) {
                 return false;
             }
             while (selections.size() < messageCount) {

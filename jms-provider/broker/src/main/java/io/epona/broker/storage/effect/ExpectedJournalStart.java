@@ -18,15 +18,13 @@ public final class ExpectedJournalStart {
     /** Effects version 6 records that segments were dropped, but not which. */
     public static final long UNKNOWN = Long.MAX_VALUE;
 
-    private static final int SINCE_VERSION = EffectType.SEGMENTS_DROPPED.sinceVersion();
+    /** The record always has this version, so that a follower or standby that writes it activates nothing. */
+    public static final int SINCE_VERSION = EffectType.SEGMENTS_DROPPED.sinceVersion();
 
     private long position;
 
-    /** Records that the segments before a position are about to be dropped, if the active effects version allows it. */
-    public static void write(EffectSink sink, int activeVersion, long position) {
-        if (activeVersion < SINCE_VERSION) {
-            return;
-        }
+    /** Records that the segments before a position are about to be dropped. */
+    public static void write(EffectSink sink, long position) {
         int length = MessageHeaderEncoder.ENCODED_LENGTH + SegmentsDroppedEncoder.BLOCK_LENGTH;
         MutableDirectBuffer buffer = sink.claim(TYPE, SINCE_VERSION, length);
         MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -38,8 +36,8 @@ public final class ExpectedJournalStart {
     }
 
     /** Like {@link #write}, but never goes back behind a drop that recovery has found. */
-    public void writeAtLeast(EffectSink sink, int activeVersion, long start) {
-        write(sink, activeVersion, isDropped(start) ? position : start);
+    public void writeAtLeast(EffectSink sink, long start) {
+        write(sink, isDropped(start) ? position : start);
     }
 
     /** Applies a drop during recovery. */

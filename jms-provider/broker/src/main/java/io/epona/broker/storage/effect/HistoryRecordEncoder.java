@@ -8,10 +8,7 @@ import io.epona.broker.effects.MessageHeaderEncoder;
 import java.nio.charset.StandardCharsets;
 import org.agrona.MutableDirectBuffer;
 
-/**
- * Encodes the effects on message history through an {@link JournalEffectWriter}. Writes nothing while any cluster node
- * does not support them; the leader then keeps these facts in memory until it stops.
- */
+/** Encodes the effects on message history through a {@link JournalEffectWriter}. */
 public final class HistoryRecordEncoder {
     private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
 
@@ -24,9 +21,6 @@ public final class HistoryRecordEncoder {
 
     /** Records new due times for messages, which may be never. */
     public void rescheduled(long[] numbers, long[] duesMs) {
-        if (!effects.versions().allows(EffectType.HISTORY_RESCHEDULED)) {
-            return;
-        }
         int length = HEADER
                 + HistoryRescheduledEncoder.BLOCK_LENGTH
                 + HistoryRescheduledEncoder.MessagesEncoder.HEADER_SIZE
@@ -43,9 +37,6 @@ public final class HistoryRecordEncoder {
 
     /** Records that the messages sent to this name, up to a message number, belong to a deleted destination. */
     public void deleted(boolean isQueue, String name, long lastMessage) {
-        if (!effects.versions().allows(EffectType.HISTORY_DELETED)) {
-            return;
-        }
         byte[] encoded = name.getBytes(StandardCharsets.UTF_8);
         int length =
                 HEADER + HistoryDeletedEncoder.BLOCK_LENGTH + HistoryDeletedEncoder.nameHeaderLength() + encoded.length;
@@ -63,9 +54,7 @@ public final class HistoryRecordEncoder {
      * many for one record; readers then assume all destinations.
      */
     public void committed(long transaction, long lastMessage, int[] destinations) {
-        if (!effects.versions().allows(EffectType.HISTORY_COMMITTED)
-                || destinations == null
-                || destinations.length > HistoryCommittedEncoder.DestinationsEncoder.countMaxValue()) {
+        if (destinations == null || destinations.length > HistoryCommittedEncoder.DestinationsEncoder.countMaxValue()) {
             return;
         }
         int length = HEADER

@@ -65,13 +65,21 @@ public final class JournalEffectWriter {
     public JournalEffectWriter(Durability defaultLevel, EffectsSchemaVersions versions) {
         this.defaultLevel = defaultLevel;
         this.versions = versions;
-        sink = new VersionCheckingEffectSink(versions::active, reserve);
+        sink = new VersionCheckingEffectSink(this::versionToWrite, reserve);
         groups = new RecordGroupTracker(sink);
         messages = new EnqueueRecordEncoder(sink);
         queues = new QueueRecordEncoder(sink);
         producers = new ProducerSequenceRecordEncoder(sink);
         destinations = new DestinationRecordEncoder(sink);
         scope = new WriteDurabilityScope(this, null, defaultLevel);
+    }
+
+    /** Activates the floor before a journal's first effect, so that a writer that writes nothing changes nothing. */
+    private int versionToWrite() {
+        if (versions.active() < EffectsSchemaVersions.FLOOR && journal != null) {
+            versions.activate(EffectsSchemaVersions.FLOOR, this);
+        }
+        return versions.active();
     }
 
     /** The schema version that may be written. */
@@ -160,6 +168,8 @@ public final class JournalEffectWriter {
 
     /** Opens a scope whose effects are atomic. Within another one, it joins that one's group. */
     public RecordGroup openGroup() {
+        // An activation is a group of its own.
+        versionToWrite();
         return groups.open();
     }
 
@@ -260,11 +270,10 @@ public final class JournalEffectWriter {
      * @return the position of the group
      */
     public long sequencesRejected(long producerId, Map<Long, ErrorCode> rejections) {
-        int earlierLimit = versions.allows(EffectsSchemaVersions.REJECTED_RANGES) ? Short.MAX_VALUE : 0;
         int earlierCount = 0;
         try (RecordGroup group = openGroup()) {
             for (Map.Entry<Long, ErrorCode> rejection : rejections.entrySet()) {
-                if (earlierCount < earlierLimit && rejections.get(rejection.getKey() + 1) == rejection.getValue()) {
+                if (earlierCount < Short.MAX_VALUE && rejections.get(rejection.getKey() + 1) == rejection.getValue()) {
                     earlierCount++;
                 } else {
                     producers.sequenceRejected(producerId, rejection.getKey(), earlierCount, rejection.getValue());
@@ -316,7 +325,7 @@ public final class JournalEffectWriter {
 
     /**
      * Like {@link #messageRelocated}, for a message with no deliveries and its own due time. The copy is smaller than
-     * the original. Requires {@link EffectsSchemaVersions#SHORT_RELOCATIONS}.
+     * the original.
      */
     public long messageRelocatedAsSent(long number, boolean isSpilled, IntArrayList targets, StoredMessage message) {
         messages.relocatedAsSent(number, isSpilled, targets, message);

@@ -28,13 +28,19 @@ final class VersionCheckingEffectSink {
         sink = destination;
     }
 
-    /** @throws IllegalStateException if the active version lacks the type: an older node would stop on reading it */
+    /**
+     * @throws IllegalStateException if the active version is below the floor, or lacks the type: a node that has not
+     *     been upgraded would stop on reading it
+     */
     MutableDirectBuffer claim(EffectType type, int length) {
         assert !type.hasMessages() || reserve.areMessagesAdmitted()
                 : "writer has not called DiskReserve.admit: effect=" + type;
-        claimedLength += JournalRecordFormat.recordLength(length);
         int active = activeVersion.getAsInt();
-        if (type.sinceVersion() > active) {
+        claimedLength += JournalRecordFormat.recordLength(length);
+        if (active < EffectsSchemaVersions.FLOOR) {
+            throw new IllegalStateException("effect precedes the activation of the floor: recordType=" + type.id()
+                    + " activeVersion=" + active);
+        } else if (type.sinceVersion() > active) {
             throw new IllegalStateException("effect is newer than the active format: recordType=" + type.id()
                     + " sinceVersion=" + type.sinceVersion() + " activeVersion=" + active);
         }

@@ -44,11 +44,10 @@ public final class IncomingHandover implements JournaledState {
         return sparedMoves;
     }
 
-    /** Journals the latest of these moves, unless they are unchanged or a node is too old for that. */
+    /** Journals the latest of these moves, unless they are unchanged. */
     public void setSparedMoves(List<SparedMove> moves, JournalEffectWriter effects) {
         List<SparedMove> latest = moves.subList(Math.max(0, moves.size() - MAX_SPARED_MOVES), moves.size());
-        if (!latest.equals(sparedMoves)
-                && effects.versions().allows(HandoverReceivedDecoder.sparedMovesSinceVersion())) {
+        if (!latest.equals(sparedMoves)) {
             sparedMoves = latest;
             recordedAt = write(effects);
         }

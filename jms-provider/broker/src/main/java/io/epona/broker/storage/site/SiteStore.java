@@ -6,7 +6,6 @@ import io.epona.broker.effects.ShardCutSetDecoder;
 import io.epona.broker.effects.SiteMarkedDecoder;
 import io.epona.broker.effects.SiteStateSetDecoder;
 import io.epona.broker.storage.effect.EffectType;
-import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.ExpectedJournalStart;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
@@ -23,8 +22,14 @@ import org.agrona.MutableDirectBuffer;
  * journal's owner.
  */
 public final class SiteStore implements JournaledState {
-    /** The first effects version with sites. */
-    public static final int SINCE_VERSION = EffectType.SITE_MARKED.sinceVersion();
+    /**
+     * The first effects version with sites. A site's own records have the lowest version that holds their fields, since
+     * a standby activates nothing by itself, and a node takes the highest version in its journal for the active one.
+     */
+    public static final int SINCE_VERSION = EffectType.SITE_STATE_SET.sinceVersion();
+
+    /** The first version with the seal of a shard's shutdown, and the limit of what a primary has shipped. */
+    private static final int LOG_ENDS_VERSION = 22;
 
     private final MarkIndex marks = new MarkIndex();
     private final LogSpool spool = new LogSpool();
@@ -171,7 +176,7 @@ public final class SiteStore implements JournaledState {
 
     /** Appends the next cut state. No record group may be open. */
     public void append(CutState next, Journal journal) {
-        int version = next.seal().exists() ? EffectsSchemaVersions.SITE_LOG_ENDS : SINCE_VERSION;
+        int version = next.seal().exists() ? LOG_ENDS_VERSION : SINCE_VERSION;
         cutRecordedAt = append(CutState.TYPE, version, next.encode(), true, journal);
         cutState = next;
     }
@@ -183,7 +188,7 @@ public final class SiteStore implements JournaledState {
 
     /** Appends the next mark. No group may be open. */
     public void append(SiteMark mark, Journal journal) {
-        int version = mark.shippedSequence() == 0 ? SINCE_VERSION : EffectsSchemaVersions.SITE_LOG_ENDS;
+        int version = mark.shippedSequence() == 0 ? SINCE_VERSION : LOG_ENDS_VERSION;
         marks.add(mark, append(SiteMark.TYPE, version, mark.encode(0), true, journal));
     }
 

@@ -210,9 +210,7 @@ public final class LargeTransactionCommitter {
             SendDestination destination = routes[sends.ordinal()].sendDestination();
             checked.set(
                     sends.ordinal(),
-                    destination != null
-                            && transaction.mayHaveDuplicateIds(sends, destination.duplicateDetection())
-                            && router.duplicates().isSupported());
+                    destination != null && transaction.mayHaveDuplicateIds(sends, destination.duplicateDetection()));
         }
         return checked;
     }

@@ -1,7 +1,6 @@
 package io.epona.broker.transaction.xa;
 
 import io.epona.broker.destination.policy.ShardMembership;
-import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.XidFormat;
@@ -22,12 +21,6 @@ public final class BackupGuard {
     private final JournalEffectWriter effects;
     private boolean hasSnapshot;
 
-    /**
-     * Whether this incarnation has journaled a new backup generation. That may follow its first snapshot, if a cluster
-     * activates the necessary effects version only afterwards.
-     */
-    private boolean hasNewGeneration;
-
     public BackupGuard(ShardMembership membership, JournalEffectWriter effects) {
         this.membership = membership;
         this.effects = effects;
@@ -38,12 +31,11 @@ public final class BackupGuard {
      * backup of all shards, so that the generation is durable with it.
      */
     public void beforeSnapshot(long nowMs) {
-        if (!hasNewGeneration && effects.versions().allows(EffectsSchemaVersions.BACKUP_GENERATIONS)) {
+        if (!hasSnapshot) {
             // A client may learn a generation that a crash undoes, and a counter would then repeat it.
             membership.setBackupGeneration(Math.max(nowMs, generation() + 1), effects);
-            hasNewGeneration = true;
+            hasSnapshot = true;
         }
-        hasSnapshot = true;
     }
 
     /** The current backup generation, which is positive. Clients get it in each response to an XA request. */

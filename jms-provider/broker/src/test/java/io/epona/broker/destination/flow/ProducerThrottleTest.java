@@ -1,6 +1,5 @@
 package io.epona.broker.destination.flow;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -31,9 +30,6 @@ class ProducerThrottleTest implements BrokerEventLoop, DurabilityListener, Produ
             CoreSettings.XaSettings.DEFAULT);
 
     private long nowMs;
-    private long dueMs;
-    private Runnable timer;
-    private int grantCount;
     private boolean areNumbersFine;
     private final ProducerThrottle throttle = new ProducerThrottle(
             this,
@@ -42,7 +38,7 @@ class ProducerThrottleTest implements BrokerEventLoop, DurabilityListener, Produ
             new InMemoryMessageStore(1, new ExternalBodyStore(new JournalEffectWriter(Durability.OS), () -> 0)),
             SETTINGS,
             () -> nowMs,
-            () -> areNumbersFine);
+            () -> areNumbersFine = true);
 
     private void send(int count) {
         for (int i = 0; i < count; i++) {
@@ -51,45 +47,20 @@ class ProducerThrottleTest implements BrokerEventLoop, DurabilityListener, Produ
     }
 
     @Test
-    void shouldAllowAMillionPerSecondAndABurst() {
+    void shouldRefineTheNumbersAboveAMillionPerSecondAndABurst() {
         nowMs = 1_000;
         send(1_100_000);
         assertFalse(throttle.mustWait(this));
 
+        assertFalse(areNumbersFine);
         send(1);
-        assertTrue(throttle.mustWait(this));
-    }
-
-    @Test
-    void shouldAllowAnyRateWithFineNumbers() {
-        send(10_000_000);
-        assertTrue(throttle.mustWait(this));
-
-        areNumbersFine = true;
-
         assertFalse(throttle.mustWait(this));
-    }
-
-    @Test
-    void shouldKeepAFasterProducerAtTheRate() {
-        for (int round = 0; round < 1_000; round++) {
-            send(10_000);
-            if (throttle.mustWait(this)) {
-                nowMs = dueMs;
-                timer.run();
-                throttle.reopen();
-            }
-        }
-
-        assertEquals(9_900, nowMs, 2);
-        assertEquals(990, grantCount);
+        assertTrue(areNumbersFine);
     }
 
     @Override
     public Timer schedule(long delayMs, Runnable task) {
-        dueMs = nowMs + delayMs;
-        timer = task;
-        return () -> timer = null;
+        throw new AssertionError("the throttle needs no timer");
     }
 
     @Override
@@ -114,6 +85,6 @@ class ProducerThrottleTest implements BrokerEventLoop, DurabilityListener, Produ
 
     @Override
     public void grantCredit() {
-        grantCount++;
+        throw new AssertionError("no producer has waited");
     }
 }

@@ -78,7 +78,7 @@ class SendRateQuotaTest implements BrokerEventLoop, DurabilityListener {
                     new InMemoryMessageStore(1, new ExternalBodyStore(new JournalEffectWriter(Durability.OS), () -> 0)),
                     SETTINGS,
                     () -> nowMs,
-                    () -> true),
+                    () -> {}),
             WINDOW);
 
     private final class Sender {

@@ -7,11 +7,7 @@ import io.epona.broker.effects.DefinitionChangedDecoder;
 import io.epona.broker.effects.DefinitionChangedEncoder;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.MessageHeaderEncoder;
-import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.buffer.NioBuffer;
-import io.epona.protocol.Durability;
-import io.epona.protocol.shard.DefinitionChange;
-import io.epona.protocol.shard.DefinitionKey;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -37,15 +33,6 @@ class DefinitionChangeLogTest {
         List<Long> kept = times();
         assertTrue(kept.size() > 4_000 && kept.size() < 5_000, "kept=" + kept.size());
         assertEquals(count - kept.size() + 1, kept.get(0));
-    }
-
-    @Test
-    void shouldWriteNothingThatAnOlderNodeCannotRead() {
-        log.open(new JournalEffectWriter(Durability.FSYNC), () -> 1);
-
-        log.add(DefinitionKey.ofDestination("a", true), DefinitionChange.DELETED);
-
-        assertEquals(List.of(), times());
     }
 
     private void restore(String queue, long timeUs) {

@@ -44,20 +44,6 @@ class CronExpressionTest {
         assertEquals(List.of(next), due(line, after, 1));
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "0 3 * * sat-sun, true",
-        "0 3 * * 6-0, true",
-        "0 3 * * 7-2, true",
-        "0 3 31 2 0-5, true",
-        "0 3 * * 0-5, false",
-        "0 3 1-7 * 01-05, false",
-        "0 3 * * 6-7, false",
-    })
-    void shouldDetectSyntaxThatOlderNodesCannotRead(String line, boolean isNew) {
-        assertEquals(isNew, CronExpression.parse(line, BERLIN).needsEffectsVersion7());
-    }
-
     /** On 2026-03-29 clocks go from 02:00 to 03:00. */
     @Test
     void shouldBeDueAtTheEndOfAnHourThatIsSkipped() {

@@ -98,7 +98,7 @@ class MessageBatchRecordTest {
                 new TreeMap<>(Map.of(100L, List.of(5), 101L, List.of(5), 102L, List.of(), 103L, List.of(5, 3)));
         BatchTargets targets = new BatchTargets();
         for (IntArrayList each : List.of(queues(5), queues(5), queues(), queues(3, 5))) {
-            assertTrue(targets.tryAdd(each, true));
+            assertTrue(targets.tryAdd(each));
         }
         byte[] intact = encode(targets.header(100, 7, 40, false));
         assertEquals(expected, salvageTargets(intact));
@@ -115,13 +115,12 @@ class MessageBatchRecordTest {
     @Test
     void shouldLimitTheQueuesOfMessagesThatDiffer() {
         BatchTargets targets = new BatchTargets();
-        targets.tryAdd(queues(IntStream.range(1, BatchTargets.MAX_SELECTIVE).toArray()), true);
+        targets.tryAdd(queues(IntStream.range(1, BatchTargets.MAX_SELECTIVE).toArray()));
 
-        assertFalse(targets.tryAdd(queues(1), false));
-        assertTrue(targets.tryAdd(queues(1), true));
-        assertTrue(targets.tryAdd(queues(32), true));
-        assertFalse(targets.tryAdd(queues(1, 33), true));
-        assertTrue(targets.tryAdd(queues(1, 32), true));
+        assertTrue(targets.tryAdd(queues(1)));
+        assertTrue(targets.tryAdd(queues(32)));
+        assertFalse(targets.tryAdd(queues(1, 33)));
+        assertTrue(targets.tryAdd(queues(1, 32)));
 
         Map<Long, List<Integer>> found = salvageTargets(encode(targets.header(100, 7, 40, false)));
         assertEquals(BatchTargets.MAX_SELECTIVE - 1, found.remove(100L).size());

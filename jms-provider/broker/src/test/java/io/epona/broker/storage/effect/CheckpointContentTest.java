@@ -59,7 +59,8 @@ class CheckpointContentTest {
 
     private void write(Consumer<JournalEffectWriter> statements) throws Exception {
         try (SegmentJournal journal = open(view -> {})) {
-            effects.reserve().open(journal);
+            effects.open(journal);
+            effects.versions().activate(EffectsSchemaVersions.SUPPORTED, effects);
             CheckpointWriter writer = journal.beginCheckpoint();
             CheckpointEffectSink sink = new CheckpointEffectSink(writer);
             effects.open(sink);

@@ -1,9 +1,7 @@
 package io.epona.broker.storage.effect;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.BrokerStartException;
 import io.epona.broker.EponaBroker;
@@ -28,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class EffectsSchemaVersionsTest {
-    private static final int BASELINE = EffectsSchemaVersions.BASELINE;
+    private static final int FLOOR = EffectsSchemaVersions.FLOOR;
     private static final int CURRENT = EffectsSchemaVersions.SUPPORTED;
     private static final int ACTIVATED = FormatActivatedEncoder.TEMPLATE_ID;
     private static final int NUMBERS = NumbersGivenEncoder.TEMPLATE_ID;
@@ -87,7 +85,8 @@ class EffectsSchemaVersionsTest {
 
         assertEquals(
                 List.of(
-                        new Stored(NUMBERS, BASELINE, BASELINE),
+                        new Stored(ACTIVATED, FLOOR, FLOOR),
+                        new Stored(NUMBERS, FLOOR, FLOOR),
                         new Stored(ACTIVATED, CURRENT, CURRENT),
                         new Stored(NUMBERS, CURRENT, CURRENT)),
                 stored());
@@ -96,22 +95,46 @@ class EffectsSchemaVersionsTest {
     @Test
     void shouldNeitherDowngradeNorExceedTheSupportedVersion() throws Exception {
         write(() -> {
-            versions.activate(BASELINE, effects);
-            assertFalse(versions.allows(BASELINE + 1));
             versions.activate(CURRENT + 1, effects);
-            versions.activate(BASELINE, effects);
+            versions.activate(FLOOR, effects);
         });
 
-        assertTrue(versions.allows(CURRENT));
-        assertFalse(versions.allows(CURRENT + 1));
+        assertEquals(CURRENT, versions.active());
         assertEquals(List.of(new Stored(ACTIVATED, CURRENT, CURRENT)), stored());
     }
 
     @Test
     void shouldRejectAnEffectThatTheActiveVersionLacks() throws Exception {
-        write(() -> assertThrows(IllegalStateException.class, () -> effects.claim(EffectType.FORMAT_ACTIVATED, 16)));
+        write(() -> assertThrows(IllegalStateException.class, () -> effects.claim(EffectType.BROKER_ID_SET, 16)));
 
+        assertEquals(List.of(new Stored(ACTIVATED, FLOOR, FLOOR)), stored());
+    }
+
+    @Test
+    void shouldActivateTheFloorOnlyForAnEffectAndOutsideItsGroup() throws Exception {
+        write(() -> {});
         assertEquals(List.of(), stored());
+
+        write(() -> {
+            try (RecordGroup group = effects.openGroup()) {
+                effects.numbersGiven(1, 1);
+                group.end();
+            }
+        });
+
+        List<Boolean> groupEnds = new ArrayList<>();
+        open(view -> groupEnds.add(view.endsGroup())).close();
+        assertEquals(List.of(new Stored(ACTIVATED, FLOOR, FLOOR), new Stored(NUMBERS, FLOOR, FLOOR)), stored());
+        assertEquals(List.of(true, true), groupEnds);
+    }
+
+    @Test
+    void shouldRejectACheckpointBelowTheFloor() throws Exception {
+        try (SegmentJournal journal = open(view -> {})) {
+            effects.open(new JournalEffectSink(journal));
+
+            assertThrows(IllegalStateException.class, () -> effects.numbersGiven(1, 1));
+        }
     }
 
     @Test
@@ -122,7 +145,11 @@ class EffectsSchemaVersionsTest {
         start().close();
 
         assertEquals(
-                List.of(new Stored(NUMBERS, BASELINE, BASELINE), new Stored(ACTIVATED, CURRENT, CURRENT)), stored());
+                List.of(
+                        new Stored(ACTIVATED, FLOOR, FLOOR),
+                        new Stored(NUMBERS, FLOOR, FLOOR),
+                        new Stored(ACTIVATED, CURRENT, CURRENT)),
+                stored());
     }
 
     @Test

@@ -22,10 +22,13 @@ import org.junit.jupiter.api.Test;
 class RecordGroupTest {
     private final SimulatedJournal journal = new SimulatedJournal(new Random(0), () -> 0);
     private final JournalEffectWriter effects = new JournalEffectWriter(Durability.FSYNC);
+    private long start;
 
     @BeforeEach
     void open() {
         effects.open(journal);
+        effects.versions().activate(EffectsSchemaVersions.SUPPORTED, effects);
+        start = journal.appendPosition();
     }
 
     @Test
@@ -164,7 +167,7 @@ class RecordGroupTest {
         journal.flush(DurabilityLevel.FSYNC);
         journal.sync();
         List<Integer> sizes = new ArrayList<>();
-        JournalCursor cursor = journal.cursor(journal.oldestPosition(), journal.durablePosition());
+        JournalCursor cursor = journal.cursor(start, journal.durablePosition());
         int size = 0;
         for (JournalRecordView record = new JournalRecordView(); cursor.next(record); ) {
             size++;

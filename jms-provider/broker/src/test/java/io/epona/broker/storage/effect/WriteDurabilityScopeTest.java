@@ -20,6 +20,8 @@ class WriteDurabilityScopeTest {
     void open() {
         // The journal is never flushed, so it needs no listener.
         effects.open(new VolatileJournal(null));
+        effects.versions().activate(EffectsSchemaVersions.SUPPORTED, effects);
+        effects.takeRequiredLevel();
     }
 
     @Test
