@@ -8,6 +8,11 @@ case ${lib:-} in
         ;;
 esac
 
+# Java decodes arguments, variables and file names by the locale, which is ASCII if it is unset or not installed, as is common in
+# containers and over SSH. A locale with another encoding stays. On macOS, Java always uses UTF-8, and C.UTF-8 may be missing.
+# shellcheck disable=SC3028 # the sh of macOS sets OSTYPE
+case ${OSTYPE:-}:${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} in darwin*) ;; *:C | *:POSIX | *[Uu][Tt][Ff]*) export LC_ALL=C.UTF-8 ;; esac
+
 # Sets value to $1 without a trailing comment, and without the blanks, carriage return and quotes around it, and expands ~/.
 # An env file passes all that on. The broker reads its own variables in the same way.
 read_value() {
@@ -46,12 +51,12 @@ java_version() {
     fi
 }
 
-# Accepts the Java of the command $1 if it is 17 or later and has the program $2. Sets java and version; adds a rejected one to found.
+# Accepts the Java of the command $1 if it is 25 or later and has the program $2. Sets java; adds a rejected one to found.
 use_java() {
     [ -x "$1" ] || return
     java=$(java_home "$1")
     version=$(java_version "$java")
-    [ "${version:-0}" -ge 17 ] && [ -x "$java/bin/$2" ] && return
+    [ "${version:-0}" -ge 25 ] && [ -x "$java/bin/$2" ] && return
     [ -z "$version" ] || found="${found:+$found, }Java $version in $java"
     return 1
 }
@@ -67,38 +72,27 @@ find_java() {
     use_java "$on_path" "$1"
 }
 
-# Writes the file $options: the options in $common, those that only some JVMs support, and a class data sharing (CDS) archive
-# of the classes that a training run loads.
+# Writes the file $options: the options in $common, and a class data sharing (CDS) archive of the classes that a training run loads.
 prepare() {
     mkdir -p "$1" 2>/dev/null && trial=$(mktemp -d "$1/trial.XXXXXX" 2>/dev/null) || return 0
-    for trim in -XX:TrimNativeHeapInterval=10000 ""; do
-        # shellcheck disable=SC2086 # the options are meant to be split
-        { cat "$common" && printf '%s\n' $access $trim; } >"$trial/options"
-        if "$java/bin/java" "@$trial/options" "-XX:DumpLoadedClassList=$trial/classes" -cp "$jars" \
-            io.epona.server.cli.CdsTrainingRun "$trial/data" </dev/null >"$trial/log" 2>&1; then
-            # The broker does not need the JMS client's classes.
-            grep -v io/epona/jms/ "$trial/classes" >"$trial/kept"
-            if "$java/bin/java" "@$trial/options" -Xshare:dump "-XX:SharedClassListFile=$trial/kept" \
-                "-XX:SharedArchiveFile=$trial/archive" -cp "$jars" </dev/null >>"$trial/log" 2>&1; then
-                mv -f "$trial/archive" "$archive"
-                printf '"%s"\n' -Xlog:cds=off "-XX:SharedArchiveFile=$archive" >>"$trial/options"
-            fi
-            break
+    cat "$common" >"$trial/options"
+    if "$java/bin/java" "@$common" "-XX:DumpLoadedClassList=$trial/classes" -cp "$jars" \
+        io.epona.server.cli.CdsTrainingRun "$trial/data" </dev/null >"$trial/log" 2>&1; then
+        # The broker does not need the JMS client's classes.
+        grep -v io/epona/jms/ "$trial/classes" >"$trial/kept"
+        if "$java/bin/java" "@$common" -Xshare:dump "-XX:SharedClassListFile=$trial/kept" \
+            "-XX:SharedArchiveFile=$trial/archive" -cp "$jars" </dev/null >>"$trial/log" 2>&1; then
+            mv -f "$trial/archive" "$archive"
+            printf '"%s"\n' -Xlog:cds=off "-XX:SharedArchiveFile=$archive" >>"$trial/options"
         fi
-    done
+    fi
     mv -f "$trial/options" "$options"
     rm -rf "$trial"
 }
 
-# Sets options to the options file for this Java, and access to the options that must be passed separately. The file $common
-# has the options for every Java, and jars is the class path, mostly from the directory $lib. The directory $1 caches the
-# generated files if it is writable.
+# Sets options to the options file for this Java. The file $common has the options for every Java, and jars is the class path,
+# mostly from the directory $lib. The directory $1 caches the generated files if it is writable.
 find_options() {
-    access=
-    if [ "$version" -ge 24 ]; then
-        # Netty loads native libraries and uses sun.misc.Unsafe, which these JDKs warn about.
-        access="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
-    fi
     # The cache is valid only for this Java, this location and these jars. The JVM alone would not detect a changed jar of the
     # same size, because every build gives its jars the same timestamp.
     key=$({ cat "$java/release" 2>/dev/null || true; echo "$java $jars"; cksum "$common" "$lib"/epona-*; } | cksum | cut -d ' ' -f 1)
@@ -106,35 +100,6 @@ find_options() {
     archive=$1/$key.jsa
     [ -f "$options" ] || prepare "$1"
     [ -f "$options" ] || options=$common
-}
-
-# Succeeds if the configuration file $1 describes a cluster node. It may be in UTF-16, or begin with a byte order mark.
-is_node_file() {
-    # In a UTF-8 locale, the tr of macOS stops at bytes that are not UTF-8.
-    [ -f "$1" ] && [ -r "$1" ] && LC_ALL=C tr -cd '[:print:]\n' <"$1" | grep -q '^ *\(export *\)\{0,1\}cluster\.'
-}
-
-# Succeeds if the arguments, the environment or the configuration file describe a cluster node.
-is_node() {
-    [ -z "${EPONA_CLUSTER_MEMBERS:-}${EPONA_CLUSTER_MEMBERS_FILE:-}" ] || return 0
-    config=${EPONA_CONFIG:-${EPONA_CONFIG_FILE:-}}
-    previous=
-    for argument in "$@"; do
-        case $previous=$argument in
-            *=--cluster* | =cluster) return 0 ;;
-            --config=* | *=--config=*) config=${argument#--config=} ;;
-        esac
-        previous=$argument
-    done
-    read_value "$config"
-    is_node_file "$config" || is_node_file "$value"
-}
-
-# Adds the module options that Aeron needs to access, for a cluster node. Nothing else uses JDK internals.
-allow_cluster() {
-    if is_node "$@"; then
-        access="$access --add-exports=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.util.zip=ALL-UNNAMED"
-    fi
 }
 
 # Succeeds if the arguments start a broker.
@@ -166,12 +131,4 @@ find_user_options() {
     done
     read_value "${EPONA_CLI_JAVA_OPTS:-}"
     user_options="$user_options $value"
-}
-
-# Java decodes arguments, variables and file names by the locale, which is ASCII if it is unset or not installed.
-ensure_unicode() {
-    case $(locale charmap 2>&1) in
-        UTF-8) ;;
-        *ANSI_X3.4* | *ASCII* | *LC_ALL* | *locale*) export LC_ALL=C.UTF-8 ;;
-    esac
 }

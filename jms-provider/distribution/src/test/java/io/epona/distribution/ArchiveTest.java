@@ -200,7 +200,7 @@ class ArchiveTest {
         Path java = Files.writeString(bin.resolve("java"), """
                 #!/bin/sh
                 case $* in
-                    -version) kill -$SIGNAL $LAUNCHER; echo 'openjdk version "17.0.2"' >&2 ;;
+                    -version) kill -$SIGNAL $LAUNCHER; echo 'openjdk version "25.0.2"' >&2 ;;
                     *EponaCli*) echo started ;;
                     *) exit 1 ;;
                 esac
@@ -222,10 +222,10 @@ class ArchiveTest {
     @Test
     void shouldSayInALineThatJavaIsTooOld() throws IOException, InterruptedException {
         Path old = Files.createDirectories(scratch.resolve("old/bin"));
-        Path java = Files.writeString(old.resolve("java"), "#!/bin/sh\necho 'openjdk version \"11.0.2\"' >&2\n");
+        Path java = Files.writeString(old.resolve("java"), "#!/bin/sh\necho 'openjdk version \"24.0.2\"' >&2\n");
         assertTrue(java.toFile().setExecutable(true));
 
-        assertRefused("found Java 11 in " + old.getParent(), old + File.pathSeparator + tools());
+        assertRefused("found Java 24 in " + old.getParent(), old + File.pathSeparator + tools());
     }
 
     /** A directory for the path that has what every system has, and no Java. */
@@ -247,7 +247,7 @@ class ArchiveTest {
         try (ShellCommand refused = ShellCommand.start(scratch, variables, epona, "run")) {
             assertEquals(3, refused.exitCode());
             assertEquals(
-                    List.of("epona: needs Java 17 or later (JAVA_HOME or java on the PATH): " + reason), refused.err());
+                    List.of("epona: needs Java 25 or later (JAVA_HOME or java on the PATH): " + reason), refused.err());
         }
     }
 
@@ -266,7 +266,18 @@ class ArchiveTest {
         }
     }
 
-    /** A node needs options of the JVM, which the launcher finds out by a look at the settings. */
+    /** As under cron or systemd, in a container, and over SSH from a machine with other locales. */
+    @ParameterizedTest
+    @ValueSource(strings = {"TERM=dumb", "LANG=POSIX", "LANG=xx_XX.UTF-8", "LC_CTYPE=UTF-8", "LANG=C.UTF-8 LC_TIME=xx"})
+    void shouldTakeNonAsciiTextWithoutAnInstalledLocale(String variables) throws Exception {
+        String script = "env -i PATH=\"$PATH\" JAVA_HOME=\"$JAVA_HOME\" $1"
+                + " \"$0\" run --print-config --data \"K$(printf '\\303\\266')ln\"";
+
+        List<String> settings = ShellCommand.run(scratch, "sh", "-c", script, epona, variables);
+
+        assertTrue(settings.toString().contains("K\u00f6ln"), settings::toString);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldStartANodeWhoseSettingsWereSavedInUtf16(boolean isInVariable) throws Exception {

@@ -111,7 +111,7 @@ class CheckoutLauncherTest {
     }
 
     @Test
-    void shouldKeepTheLastBuildIfTheJdkIsTooOldForAnother() throws Exception {
+    void shouldKeepTheLastBuildIfTheJdkIsTooOld() throws Exception {
         install("java", "#!/bin/sh\nexit 1\n");
 
         String output = build("""
@@ -119,7 +119,7 @@ class CheckoutLauncherTest {
                 mkdir -p jms-provider/server/target/lib
                 """);
 
-        assertTrue(output.startsWith("epona: needs a JDK 25 or later to build itself: found Java 24 in "), output);
+        assertTrue(output.matches("epona: needs a JDK 25 or later .*: found Java 24 in .*"), output);
         assertTrue(Files.exists(checkout.resolve("jms-provider/server/target/lib")));
     }
 
@@ -168,7 +168,7 @@ class CheckoutLauncherTest {
         install("java", "#!/bin/sh\necho \"$@\" >&2\nexit 1\n");
 
         String output = build("""
-                cp bin/java bin/javac; echo 'JAVA_VERSION="17"' >release; JAVA_HOME=$PWD
+                cp bin/java bin/javac; echo 'JAVA_VERSION="25"' >release; JAVA_HOME=$PWD
                 server=jms-provider/server/target
                 mkdir -p target $server/lib
                 touch $server/lib/epona-broker-1.jar jms-provider/distribution/src/main/launcher/jvm.options

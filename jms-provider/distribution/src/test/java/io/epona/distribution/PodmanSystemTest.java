@@ -1,6 +1,7 @@
 package io.epona.distribution;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.testing.Full;
@@ -87,6 +88,11 @@ class PodmanSystemTest {
         host.run("""
                 curl --fail --cacert authority.pem --user "admin:$(<admin.password)" https://127.0.0.1:7668/
                 [ "$(curl --cacert authority.pem -o /dev/null -w '%{http_code}' https://127.0.0.1:7668/metrics)" = 401 ]""");
+    }
+
+    @Test
+    void shouldRunOnJava25() throws Exception {
+        assertLinesMatch(List.of("Epona .* on Java 25"), host.run("podman run --rm $1 --version", PodmanImage.NAME));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.epona.distribution;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.epona.testing.Full;
@@ -30,6 +31,7 @@ class SystemdServiceSystemTest {
     @BeforeAll
     static void install(@TempDir Path directory) throws Exception {
         template = DebianMachine.boot(directory);
+        template.run("sudo update-alternatives --set java /usr/lib/jvm/java-21-openjdk-*/bin/java");
         template.run(REINSTALL);
         template.powerOff();
     }
@@ -51,6 +53,16 @@ class SystemdServiceSystemTest {
         if (machine != null) {
             machine.close();
         }
+    }
+
+    @Test
+    void shouldRunOnJava25ThoughTheDefaultIsOlder() throws Exception {
+        machine.await(IS_READY);
+
+        assertLinesMatch(List.of("openjdk 21\\..*"), machine.run("java --full-version"));
+        machine.run("tr '\\0' ' ' </proc/" + property("MainPID")
+                + "/cmdline | grep '^/usr/lib/jvm/java-[1.]*25.*EponaCli run'");
+        assertLinesMatch(List.of("Epona .* on Java 25"), machine.run("epona --version"));
     }
 
     @Test
