@@ -9,7 +9,6 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
@@ -26,9 +25,8 @@ import org.springframework.util.StringUtils;
  * clients.
  */
 @Configuration(proxyBeanMethods = false)
-@ConditionalOnClass(EponaBroker.class)
 @ConditionalOnProperty(name = "epona.embedded.enabled", matchIfMissing = true)
-@Conditional(SpringEmbeddedBrokerConfiguration.NoUrl.class)
+@Conditional(SpringEmbeddedBrokerConfiguration.NoUrlButABroker.class)
 final class SpringEmbeddedBrokerConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(SpringEmbeddedBrokerConfiguration.class);
 
@@ -103,11 +101,30 @@ final class SpringEmbeddedBrokerConfiguration {
                 : new SpringBrokerConnectionSettings(url, null, null);
     }
 
-    /** An empty URL counts as none, so that a test can override the application's. */
-    static final class NoUrl implements Condition {
+    /**
+     * An empty URL counts as none, so that a test can override the application's. {@code ConditionalOnClass} would
+     * take a broker that this JVM is too old for as absent, and the application would connect to the default URL.
+     */
+    static final class NoUrlButABroker implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            return !StringUtils.hasText(context.getEnvironment().getProperty("epona.url"));
+            return !StringUtils.hasText(context.getEnvironment().getProperty("epona.url"))
+                    && hasBroker(context.getClassLoader());
+        }
+
+        private static boolean hasBroker(ClassLoader loader) {
+            try {
+                Class.forName("io.epona.broker.EponaBroker", false, loader);
+                return true;
+            } catch (ClassNotFoundException | NoClassDefFoundError e) {
+                return false;
+            } catch (UnsupportedClassVersionError e) {
+                throw new SpringConfigurationException(
+                        "the embedded broker needs Java 25 or later: found="
+                                + Runtime.version().feature(),
+                        "Use a newer Java, or set epona.url to use a running broker.",
+                        e);
+            }
         }
     }
 }
