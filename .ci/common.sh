@@ -55,10 +55,11 @@ build_debian_root() {
 install_engines() {
     install_debian podman runc netavark aardvark-dns catatonit iptables openssl mmdebstrap debian-archive-keyring
     if [ "$1" = packages ]; then
-        build_debian_root machine bookworm systemd,systemd-sysv,dbus,sudo,default-jre-headless,adduser,curl,iproute2
+        # The default Java is too old for Epona.
+        build_debian_root machine trixie systemd,systemd-sysv,dbus,sudo,default-jre-headless,openjdk-25-jre-headless,adduser,curl,iproute2
     else
         # The release that the Containerfile starts from.
-        build_debian_root base-image trixie default-jre-headless
+        build_debian_root base-image trixie openjdk-25-jre-headless
         command -v kube-apiserver >/dev/null || install_conda kubernetes-server kubernetes-client etcd
     fi
 }
@@ -68,13 +69,13 @@ install_disk_tools() {
     install_debian gcc libc6-dev libfuse3-dev mount e2fsprogs xfsprogs
 }
 
-# Prints the java command of a JDK 17, the oldest that Epona runs on. Fails if there is none.
+# Prints the home of a JDK 17, the oldest that Epona's clients run on. Fails if there is none.
 find_java17() {
     local jdk
     [ -n "${JAVA17_HOME:-}" ] || install_debian openjdk-17-jdk-headless >&2
     for jdk in "${JAVA17_HOME:-}" /usr/lib/jvm/*-17-*; do
         if [ -n "$jdk" ] && [ -x "$jdk/bin/javac" ]; then
-            echo "$jdk/bin/java"
+            echo "$jdk"
             return
         fi
     done

@@ -277,6 +277,7 @@
                 <configuration>
                     <systemPropertyVariables>
                         <epona.archive>${project.build.directory}/epona-${epona.release}.tar.gz</epona.archive>
+                        <epona.version>${project.version}</epona.version>
                     </systemPropertyVariables>
                 </configuration>
             </plugin>

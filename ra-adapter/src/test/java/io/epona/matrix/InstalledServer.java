@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.demo.DirectoryTreeOperations;
 import io.epona.harness.ChildProcess;
 import io.epona.harness.CommandResult;
-import io.epona.harness.Jdk;
 import io.epona.harness.Ports;
 import io.epona.testing.ManualBlock;
 import java.io.Closeable;
@@ -38,7 +37,8 @@ public final class InstalledServer implements Closeable {
     static final String QUICK_JVM = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
 
     private static final Path PAGES = Path.of("../docs/guide/servers");
-    private static final Path JAVA_HOME = Path.of(System.getProperty("java.home"));
+    /** An older server needs Java 17. The tests, which start brokers, stay on their own Java. */
+    private static final Path JAVA_HOME = Path.of(System.getProperty("epona.java17", System.getProperty("java.home")));
 
     private final ServerProduct product = ServerProduct.named(NAME);
     private final int httpPort = Ports.next();
@@ -199,7 +199,8 @@ public final class InstalledServer implements Closeable {
                 .findFirst()
                 .orElseThrow();
         Path script = Files.write(home.resolve("jcmd.txt"), List.of(commands));
-        return CommandResult.run(Jdk.tool("jcmd"), Long.toString(jvm.pid()), "-f", script.toString())
+        return CommandResult.run(
+                        JAVA_HOME.resolve("bin/jcmd").toString(), Long.toString(jvm.pid()), "-f", script.toString())
                 .requireSuccess();
     }
 

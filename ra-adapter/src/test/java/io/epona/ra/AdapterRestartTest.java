@@ -2,11 +2,9 @@ package io.epona.ra;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.enterprise.connectors.inbound.FakeGlassFishBean;
-import io.epona.broker.EponaBroker;
-import io.epona.demo.ConditionPoller;
+import io.epona.matrix.Eventually;
 import jakarta.resource.spi.endpoint.MessageEndpointFactory;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -25,12 +23,12 @@ class AdapterRestartTest {
     private final LoggedWarnings warnings = new LoggedWarnings("io.epona.ra");
     private final FakeEndpointFactory container = new FakeEndpointFactory(null, 1, message -> {});
     private final FakeGlassFishBean bean = new FakeGlassFishBean(container);
-    private EponaBroker broker;
+    private LocalBroker broker;
     private FakeApplicationServer server;
 
     @BeforeEach
     void start() throws Exception {
-        broker = EponaBroker.builder().inMemory().port(0).start();
+        broker = LocalBroker.inMemory(0);
         server = FakeApplicationServer.start(broker.uri());
         spec.setResourceAdapter(server.adapter());
         spec.setDestination("orders");
@@ -46,7 +44,7 @@ class AdapterRestartTest {
 
     private void connect(MessageEndpointFactory endpoints) throws Exception {
         server.adapter().endpointActivation(endpoints, spec);
-        assertTrue(ConditionPoller.await(() -> container.instances() == 1, TIMEOUT_MS));
+        Eventually.await("one instance", container::instances, count -> count == 1);
     }
 
     private void assertWarnsOnce() {

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.broker.EponaBroker;
 import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
@@ -59,12 +58,12 @@ class BeanActivationTest {
     private final EponaActivationSpec spec = new EponaActivationSpec();
     private final FakeEndpointFactory bean =
             new FakeEndpointFactory(null, 100, message -> received.add(message.getBody(String.class)));
-    private EponaBroker broker;
+    private LocalBroker broker;
     private FakeApplicationServer server;
 
     @BeforeEach
     void start() throws Exception {
-        broker = EponaBroker.builder().inMemory().port(0).start();
+        broker = LocalBroker.inMemory(0);
         server = FakeApplicationServer.start(broker.uri());
         spec.setResourceAdapter(server.adapter());
         spec.setMaxSession(1);

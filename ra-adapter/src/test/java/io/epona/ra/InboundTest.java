@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.broker.EponaBroker;
 import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
@@ -54,13 +53,13 @@ class InboundTest {
 
     private final BlockingQueue<String> received = new LinkedBlockingQueue<>();
     private final EponaActivationSpec spec = new EponaActivationSpec();
-    private EponaBroker broker;
+    private LocalBroker broker;
     private FakeApplicationServer server;
     private ServerConnectionFactory factory;
 
     @BeforeEach
     void start() throws Exception {
-        broker = EponaBroker.builder().inMemory().port(Ports.next()).start();
+        broker = LocalBroker.inMemory(Ports.next());
         server = FakeApplicationServer.start(broker.uri());
         factory = server.pool();
         spec.setDestination("in");
@@ -246,7 +245,7 @@ class InboundTest {
     @Test
     void shouldConsumeHistoryFromAStartPosition() throws Exception {
         stop();
-        broker = EponaBroker.builder().dataDirectory(directory).port(0).start();
+        broker = LocalBroker.onDisk(directory, 0);
         server = FakeApplicationServer.start(broker.uri());
         try (EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
             admin.setTopicProperties("news", true, Map.of("retentionMs", "3600000"));
@@ -368,7 +367,7 @@ class InboundTest {
         deploy(new FakeEndpointFactory(server.transactions(), MANY, this::note));
 
         for (String text : new String[] {"1", "2"}) {
-            broker = EponaBroker.builder().inMemory().port(port).start();
+            broker = LocalBroker.inMemory(port);
             send("in", text);
             assertEquals(text, nextReceived());
             broker.close();

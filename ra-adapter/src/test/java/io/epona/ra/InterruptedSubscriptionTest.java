@@ -3,7 +3,6 @@ package io.epona.ra;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.broker.EponaBroker;
 import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
@@ -30,11 +29,11 @@ class InterruptedSubscriptionTest {
     private final int port = Ports.next();
     private final String uri = "epona://127.0.0.1:" + port;
     private final FakeApplicationServer server = FakeApplicationServer.start(uri);
-    private EponaBroker broker;
+    private LocalBroker broker;
 
     @BeforeEach
     void startBroker() throws Exception {
-        broker = EponaBroker.builder().inMemory().port(port).start();
+        broker = LocalBroker.inMemory(port);
     }
 
     @AfterEach

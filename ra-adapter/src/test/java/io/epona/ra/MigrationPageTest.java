@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.testing.Extended;
@@ -52,14 +51,14 @@ class MigrationPageTest {
     private Path classes;
 
     private URLClassLoader application;
-    private EponaBroker broker;
+    private LocalBroker broker;
     private FakeApplicationServer server;
 
     @BeforeEach
     void start() throws Exception {
         application = new URLClassLoader(
                 new URL[] {classes.toUri().toURL()}, getClass().getClassLoader());
-        broker = EponaBroker.builder().inMemory().port(0).start();
+        broker = LocalBroker.inMemory(0);
         FakeServerJndi.install();
     }
 

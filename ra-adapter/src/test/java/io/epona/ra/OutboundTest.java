@@ -9,10 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.broker.EponaBroker;
-import io.epona.demo.ConditionPoller;
 import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
+import io.epona.matrix.Eventually;
 import io.epona.testing.Extended;
 import jakarta.jms.Connection;
 import jakarta.jms.IllegalStateException;
@@ -44,12 +43,12 @@ import org.junit.jupiter.api.Test;
 class OutboundTest {
     private static final int TIMEOUT_MS = 20_000;
 
-    private EponaBroker broker;
+    private LocalBroker broker;
     private FakeApplicationServer server;
 
     @BeforeEach
     void start() throws Exception {
-        broker = EponaBroker.builder().inMemory().port(Ports.next()).start();
+        broker = LocalBroker.inMemory(Ports.next());
         server = FakeApplicationServer.start(broker.uri());
     }
 
@@ -272,7 +271,7 @@ class OutboundTest {
         broker.close();
         assertThrows(JMSException.class, () -> send(factory, "out", "meanwhile"));
 
-        broker = EponaBroker.builder().inMemory().port(port).start();
+        broker = LocalBroker.inMemory(port);
 
         send(factory, "out", "after");
         assertEquals("after", receive("out"));
@@ -357,12 +356,13 @@ class OutboundTest {
             thread.setContextClassLoader(own);
         }
 
-        assertTrue(ConditionPoller.await(
+        Eventually.await(
+                "the collection of the class loader",
                 () -> {
                     System.gc();
                     return application.refersTo(null);
                 },
-                TIMEOUT_MS));
+                isCollected -> isCollected);
         pooled.destroy();
     }
 }

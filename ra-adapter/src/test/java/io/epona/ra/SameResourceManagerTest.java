@@ -13,7 +13,6 @@ import com.arjuna.ats.jta.common.jtaPropertyManager;
 import com.arjuna.ats.jta.recovery.XAResourceOrphanFilter;
 import com.arjuna.ats.jta.recovery.XAResourceRecoveryHelper;
 import com.arjuna.ats.jta.xa.XidImple;
-import io.epona.broker.EponaBroker;
 import io.epona.harness.Ports;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.ra.recovery.MdbXaResource;
@@ -52,13 +51,13 @@ class SameResourceManagerTest {
 
     private final int port = Ports.next();
     private final List<ManagedConnection> connections = new ArrayList<>();
-    private EponaBroker broker;
-    private EponaBroker second;
+    private LocalBroker broker;
+    private LocalBroker second;
     private FakeApplicationServer server;
 
     @BeforeEach
     void start() throws Exception {
-        broker = EponaBroker.builder().inMemory().port(port).start();
+        broker = LocalBroker.inMemory(port);
         server = FakeApplicationServer.start(broker.uri());
     }
 
@@ -134,7 +133,7 @@ class SameResourceManagerTest {
 
     @Test
     void shouldAgreeOnEveryPairOfResources() throws Exception {
-        second = EponaBroker.builder().inMemory().port(0).start();
+        second = LocalBroker.inMemory(0);
         EponaXAConnectionFactory client = new EponaXAConnectionFactory(broker.uri());
         try (XAJMSContext one = client.createXAContext();
                 XAJMSContext another = client.createXAContext()) {
@@ -150,7 +149,7 @@ class SameResourceManagerTest {
         Map<String, XAResource> resources = adapterResources(broker.uri());
 
         broker.close();
-        broker = EponaBroker.builder().inMemory().port(port).start();
+        broker = LocalBroker.inMemory(port);
         for (XAResource resource : resources.values()) {
             assertNotNull(resource.recover(SCAN));
         }

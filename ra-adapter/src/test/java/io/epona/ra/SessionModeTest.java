@@ -4,11 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.broker.EponaBroker;
-import io.epona.demo.ConditionPoller;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
+import io.epona.matrix.Eventually;
 import io.epona.testing.Extended;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
@@ -43,14 +42,14 @@ class SessionModeTest {
     private static final EponaQueue OUT = new EponaQueue("out");
 
     private final LoggedWarnings warnings = new LoggedWarnings("io.epona.ra");
-    private EponaBroker broker;
+    private LocalBroker broker;
     private FakeApplicationServer server;
     private ServerConnectionFactory factory;
     private JMSContext outside;
 
     @BeforeEach
     void start() throws Exception {
-        broker = EponaBroker.builder().inMemory().port(0).start();
+        broker = LocalBroker.inMemory(0);
         server = FakeApplicationServer.start(broker.uri());
         EponaManagedConnectionFactory managed = server.newFactory();
         managed.setHonorSessionMode(true);
@@ -261,7 +260,7 @@ class SessionModeTest {
     @Extended
     @ParameterizedTest
     @CsvSource({"0, CACHE_NONE", "0, CACHE_CONSUMER", "2, CACHE_NONE", "2, CACHE_CONSUMER"})
-    void shouldRedeliverWhatASpringListenerHasFailed(int mode, String cache) throws InterruptedException {
+    void shouldRedeliverWhatASpringListenerHasFailed(int mode, String cache) throws Exception {
         List<String> handled = new CopyOnWriteArrayList<>();
         Set<String> failed = ConcurrentHashMap.newKeySet();
         DefaultMessageListenerContainer container = new DefaultMessageListenerContainer();
@@ -281,7 +280,7 @@ class SessionModeTest {
         container.afterPropertiesSet();
         container.start();
         try {
-            assertTrue(ConditionPoller.await(() -> handled.size() >= 2, TIMEOUT_MS), handled::toString);
+            Eventually.await("two messages", () -> handled, all -> all.size() >= 2);
         } finally {
             container.shutdown();
         }

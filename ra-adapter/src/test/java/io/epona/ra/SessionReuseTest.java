@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
@@ -41,7 +40,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class SessionReuseTest {
     private static final int TIMEOUT_MS = 20_000;
 
-    private EponaBroker broker;
+    private LocalBroker broker;
     private FakeApplicationServer server;
     private TransactionManager transactions;
     private ServerConnectionFactory factory;
@@ -50,7 +49,7 @@ class SessionReuseTest {
 
     @BeforeEach
     void start() throws Exception {
-        broker = EponaBroker.builder().inMemory().port(0).start();
+        broker = LocalBroker.inMemory(0);
         server = FakeApplicationServer.start(broker.uri());
         transactions = server.transactions();
         factory = server.pool();

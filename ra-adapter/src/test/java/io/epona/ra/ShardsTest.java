@@ -3,7 +3,6 @@ package io.epona.ra;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
@@ -23,8 +22,8 @@ class ShardsTest {
 
     @Test
     void shouldCommitAndRollBackADeliveryWithItsRepliesOnBothShards(@TempDir Path directory) throws Exception {
-        try (EponaBroker first = start(directory.resolve("0"));
-                EponaBroker second = start(directory.resolve("1"));
+        try (LocalBroker first = start(directory.resolve("0"));
+                LocalBroker second = start(directory.resolve("1"));
                 EponaAdmin admin = EponaAdmin.connect(first.uri())) {
             admin.shards().add(second.uri(), MoveOptions.DEFAULT);
             admin.shards().move("queue://in", List.of(0, 1), false, MoveOptions.DEFAULT);
@@ -58,8 +57,8 @@ class ShardsTest {
         }
     }
 
-    private static EponaBroker start(Path directory) throws Exception {
-        return EponaBroker.builder().dataDirectory(directory).port(0).start();
+    private static LocalBroker start(Path directory) throws Exception {
+        return LocalBroker.onDisk(directory, 0);
     }
 
     private static void reply(ServerConnectionFactory pool, Message message) throws JMSException {

@@ -3,7 +3,6 @@ package io.epona.ra;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
 import jakarta.jms.JMSContext;
 import java.util.Set;
@@ -47,7 +46,7 @@ class UndeploymentLeakTest {
     @Test
     void shouldLeaveNoThreadBehindWhenBeansAndAdapterAreUndeployed() throws Exception {
         Set<Thread> others = threads(Set.of());
-        try (EponaBroker broker = EponaBroker.builder().inMemory().port(0).start()) {
+        try (LocalBroker broker = LocalBroker.inMemory(0)) {
             for (int i = 0; i < ROUNDS; i++) {
                 round(broker.uri());
             }

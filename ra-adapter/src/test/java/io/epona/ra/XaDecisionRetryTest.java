@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.broker.EponaBroker;
 import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
@@ -40,11 +39,11 @@ class XaDecisionRetryTest {
     @TempDir
     private Path data;
 
-    private EponaBroker broker;
+    private LocalBroker broker;
 
     @BeforeEach
     void startBroker() throws Exception {
-        broker = EponaBroker.builder().dataDirectory(data).port(port).start();
+        broker = LocalBroker.onDisk(data, port);
     }
 
     @AfterEach

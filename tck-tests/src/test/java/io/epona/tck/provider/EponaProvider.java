@@ -1,6 +1,7 @@
 package io.epona.tck.provider;
 
-import io.epona.broker.BrokerStartException;
+import static org.junit.jupiter.api.Assertions.assertAll;
+
 import io.epona.broker.EponaBroker;
 import io.epona.broker.settings.Budgets;
 import io.epona.jms.EponaConnectionFactory;
@@ -8,6 +9,7 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
+import io.epona.testing.BrokerProcess;
 import io.epona.testing.production.Login;
 import io.epona.testing.production.ProductionConditions;
 import jakarta.jms.ConnectionFactory;
@@ -23,7 +25,7 @@ import java.util.stream.Stream;
 
 /**
  * An embedded Epona broker, persistent and over TCP, under {@link ProductionConditions}. It has no known deviations
- * from the specification.
+ * from the specification. On Java 17, the broker is a process.
  *
  * <p>{@code -Depona.placement=0,1} starts two shards, and partitions all queues and topics over them;
  * {@code -Depona.placement=1} places them whole on the second. Clients have the URI of the second.
@@ -31,7 +33,7 @@ import java.util.stream.Stream;
 final class EponaProvider implements Provider {
     private static final String PLACEMENT = System.getProperty("epona.placement", "");
 
-    private final List<EponaBroker> brokers = new ArrayList<>();
+    private final List<Runnable> stops = new ArrayList<>();
     private String uri;
     /** Shared, as in an application, since a factory derives the keys from its password only once. */
     private ConnectionFactory shared;
@@ -54,7 +56,16 @@ final class EponaProvider implements Provider {
         shared = factory(uri);
     }
 
-    private String startBroker(Path directory) throws BrokerStartException {
+    private String startBroker(Path directory) throws Exception {
+        if (BrokerProcess.isRequired()) {
+            BrokerProcess process = BrokerProcess.start(
+                    "--data=" + directory,
+                    "--port=0",
+                    "--users=" + ProductionConditions.usersFile(),
+                    "--rights=" + ProductionConditions.permissionsFile());
+            stops.add(process::close);
+            return process.uri();
+        }
         EponaBroker broker = EponaBroker.builder()
                 .dataDirectory(directory)
                 .port(0)
@@ -62,7 +73,12 @@ final class EponaProvider implements Provider {
                 .rights(ProductionConditions.permissionsFile())
                 .budgets(Budgets.ofProcess().withHeap(ProductionConditions.HEAP_BUDGET))
                 .start();
-        brokers.add(broker);
+        stops.add(() -> {
+            broker.close();
+            broker.failure().ifPresent(failure -> {
+                throw new AssertionError("broker failed", failure);
+            });
+        });
         return broker.uri();
     }
 
@@ -107,12 +123,6 @@ final class EponaProvider implements Provider {
 
     @Override
     public void close() {
-        brokers.forEach(EponaBroker::close);
-        brokers.stream()
-                .flatMap(broker -> broker.failure().stream())
-                .findFirst()
-                .ifPresent(failure -> {
-                    throw new AssertionError("broker failed", failure);
-                });
+        assertAll(stops.stream().map(stop -> stop::run));
     }
 }

@@ -99,9 +99,7 @@ class ManySessionsSystemTest {
         private static final int RECEIVER_COUNT = 100;
 
         public static void main(String[] uris) throws Exception {
-            // The language level is 17.
-            ExecutorService threads = (ExecutorService)
-                    Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
+            ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
             try (Connection connection = new EponaConnectionFactory(uris[0]).createConnection()) {
                 connection.start();
                 CountDownLatch opened = new CountDownLatch(THREAD_COUNT);
