@@ -57,7 +57,10 @@ use_java() {
     java=$(java_home "$1")
     version=$(java_version "$java")
     [ "${version:-0}" -ge 25 ] && [ -x "$java/bin/$2" ] && return
-    [ -z "$version" ] || found="${found:+$found, }Java $version in $java"
+    case $version:$found in
+        :* | *" in $java") ;;
+        *) found="${found:+$found, }Java $version in $java" ;;
+    esac
     return 1
 }
 
