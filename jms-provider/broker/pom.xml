@@ -19,7 +19,7 @@
         <!-- Single-threaded simulations take a tenth less CPU time with this collector. -->
         <epona.test.gc>-XX:+UseSerialGC</epona.test.gc>
         <epona.sbe.schema>epona-effects.xml</epona.sbe.schema>
-        <epona.api>io/epona/broker/*.java,io/epona/broker/replica/*.java,io/epona/broker/settings/*.java,io/epona/broker/users/*.java</epona.api>
+        <epona.api>io/epona/broker/*.java,io/epona/broker/settings/*.java,io/epona/broker/users/DirectorySettings.java,io/epona/broker/users/LoginRefusedException.java,io/epona/broker/users/UserDirectory.java</epona.api>
     </properties>
 
     <dependencies>

@@ -17,7 +17,7 @@
         <!-- Runs in applications and servers that are on Java 17. -->
         <maven.compiler.release>17</maven.compiler.release>
         <!-- The classes that applications pass to the client or the embedded broker. -->
-        <epona.api>io/epona/protocol/Durability.java,io/epona/protocol/EponaUri.java,io/epona/protocol/LoginMechanism.java,io/epona/protocol/text/Beginning.java,io/epona/protocol/text/StartPosition.java,io/epona/protocol/tls/ClientTls.java,io/epona/protocol/tls/ServerTls.java,io/epona/protocol/tls/TlsException.java,io/epona/protocol/tls/TlsFiles.java</epona.api>
+        <epona.api>io/epona/protocol/Durability.java,io/epona/protocol/EponaUri.java,io/epona/protocol/LoginMechanism.java,io/epona/protocol/text/StartPosition.java,io/epona/protocol/tls/ClientTls.java,io/epona/protocol/tls/ServerTls.java,io/epona/protocol/tls/TlsException.java,io/epona/protocol/tls/TlsFiles.java</epona.api>
         <epona.sbe.schema>epona-wire.xml</epona.sbe.schema>
     </properties>
 

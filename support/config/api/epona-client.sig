@@ -317,13 +317,6 @@ meth public java.time.ZoneId zone()
 meth public java.util.Map<java.lang.String,java.lang.String> properties()
 supr java.lang.Record
 
-CLSS public final io.epona.jms.admin.ShardCutter
- anno 0 java.lang.Deprecated(boolean forRemoval=false, java.lang.String since="")
-intf java.lang.AutoCloseable
-meth public long step()
-meth public void close()
-supr java.lang.Object
-
 CLSS public final io.epona.jms.admin.ShardStatus
 cons public init(long,java.util.List<io.epona.jms.admin.ShardStatus$Shard>,java.util.List<io.epona.jms.admin.ShardStatus$Rule>,java.util.List<java.lang.String>)
 innr public final static Rule
@@ -362,20 +355,6 @@ meth public long inDoubt()
 meth public long messages()
 meth public long version()
 supr java.lang.Record
-
-CLSS public final io.epona.jms.admin.ShardSupervisor
- anno 0 java.lang.Deprecated(boolean forRemoval=false, java.lang.String since="")
-cons public init(io.epona.protocol.shard.SupervisedShard,boolean,io.epona.jms.admin.ShardSupervisor$Connector)
-innr public abstract interface static Connector
-intf java.lang.AutoCloseable
-meth public io.epona.jms.admin.ShardCutter newCutter()
-meth public void close()
-meth public void step()
-supr java.lang.Object
-
-CLSS public abstract interface static io.epona.jms.admin.ShardSupervisor$Connector
- outer io.epona.jms.admin.ShardSupervisor
-meth public abstract io.epona.jms.admin.EponaAdmin connect(java.lang.String) throws jakarta.jms.JMSException
 
 CLSS public final io.epona.jms.admin.Shards
 innr public final static CheckResult
@@ -541,8 +520,6 @@ intf jakarta.jms.Topic
 meth public final boolean isPattern()
 meth public final boolean isQueue()
 meth public final io.epona.jms.destination.EponaTopic from(java.lang.String)
-meth public final io.epona.protocol.text.Beginning beginning()
- anno 0 java.lang.Deprecated(boolean forRemoval=false, java.lang.String since="")
 meth public final io.epona.protocol.text.StartPosition startPosition()
 meth public final java.lang.String getTopicName()
 meth public static io.epona.jms.destination.EponaTopic named(java.lang.String)
@@ -690,14 +667,6 @@ meth public abstract void close() throws java.lang.Exception
 
 CLSS public abstract interface java.lang.Comparable<%0 extends java.lang.Object>
 meth public abstract int compareTo({java.lang.Comparable%0})
-
-CLSS public abstract interface !annotation java.lang.Deprecated
- anno 0 java.lang.annotation.Documented()
- anno 0 java.lang.annotation.Retention(java.lang.annotation.RetentionPolicy value=RUNTIME)
- anno 0 java.lang.annotation.Target(java.lang.annotation.ElementType[] value=[CONSTRUCTOR, FIELD, LOCAL_VARIABLE, METHOD, PACKAGE, MODULE, PARAMETER, TYPE])
-intf java.lang.annotation.Annotation
-meth public abstract !hasdefault boolean forRemoval()
-meth public abstract !hasdefault java.lang.String since()
 
 CLSS public abstract java.lang.Enum<%0 extends java.lang.Enum<{java.lang.Enum%0}>>
 cons protected init(java.lang.String,int)

@@ -14,7 +14,7 @@ module io.epona.broker {
     requires jdk.unsupported;
 
     exports io.epona.broker;
-    exports io.epona.broker.replica;
+    exports io.epona.broker.replica; // Internal, apart from the name Agreement.
     exports io.epona.broker.settings;
     exports io.epona.broker.users;
 

@@ -4,7 +4,6 @@ import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.BatchId;
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.LeaderFollowerStateMachine;
-import io.epona.broker.replica.Place;
 import io.epona.broker.security.reload.FollowerAccessControl;
 import io.epona.broker.security.reload.ReloadErrorMonitor;
 import io.epona.broker.site.LocalSite;
@@ -290,11 +289,6 @@ public final class BrokerNode implements AutoCloseable {
      */
     public BatchId batchId() {
         return cluster.map(LeaderFollowerStateMachine::batchId).orElse(BatchId.START);
-    }
-
-    /** Returns {@link #batchId} in the type that {@link Agreement} uses. */
-    public Place place() {
-        return Place.of(batchId());
     }
 
     /**

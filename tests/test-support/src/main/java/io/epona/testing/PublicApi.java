@@ -22,7 +22,9 @@ import java.util.stream.Collectors;
  * has static state and Maven builds modules in parallel.
  */
 public final class PublicApi {
-    private static final Pattern EXPORT = Pattern.compile("exports ([\\w.]+);");
+    /** An export to all modules, unless a comment on its line says that it is internal. */
+    private static final Pattern EXPORT = Pattern.compile("exports ([\\w.]+);(?! // Internal)");
+
     /** SigTest's lines for fields and classes that are not public. */
     private static final Pattern HIDDEN = Pattern.compile("(?m)^(hfds|hcls) .*\n");
 
@@ -54,7 +56,8 @@ public final class PublicApi {
             List<String> missing = EXPORT.matcher(Files.readString(descriptor))
                     .results()
                     .map(export -> export.group(1).replace('.', '/') + "/*.java")
-                    .filter(source -> !sources.contains(source))
+                    .filter(source ->
+                            sources.stream().noneMatch(named -> source.equals(named.replaceFirst("[^/]+$", "*.java"))))
                     .toList();
             assertEquals(List.of(), missing, "exported packages are missing from epona.api in the POM");
         }

@@ -56,7 +56,8 @@ class PublicApiCheckTest {
     @Test
     void shouldFailForAnExportedPackageThatIsNotChecked() throws IOException {
         Path descriptor = Files.writeString(
-                directory.resolve("descriptor"), "exports io.epona.harness; exports a.b; exports c to d;");
+                directory.resolve("descriptor"),
+                "exports io.epona.harness; exports a.b; exports c to d; exports e; // Internal");
 
         assertFails("\\[a/b/\\*.java]", () -> api.checkExports(descriptor));
     }

@@ -1,7 +1,6 @@
 package io.epona.jms.destination;
 
 import io.epona.protocol.Wildcards;
-import io.epona.protocol.text.Beginning;
 import io.epona.protocol.text.StartPosition;
 import jakarta.jms.Topic;
 
@@ -51,13 +50,6 @@ public sealed class EponaTopic extends EponaDestination implements Topic permits
     /** The start position of new subscriptions. */
     public final StartPosition startPosition() {
         return from == null ? StartPosition.AT_END : StartPosition.parse(from);
-    }
-
-    /** @deprecated use {@link #startPosition} */
-    @Deprecated
-    public final Beginning beginning() {
-        StartPosition start = startPosition();
-        return new Beginning(start.position(), start.messageId());
     }
 
     @Override

@@ -18,14 +18,6 @@ class StartPositionTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation")
-    void shouldStillParseWithTheReleasedClass() {
-        assertEquals(Beginning.AT_END, Beginning.parse("end"));
-        assertEquals(new Beginning(Beginning.OLDEST, null), Beginning.parse("start"));
-        assertEquals(new Beginning(Beginning.NOW, "ID:7-1"), Beginning.parse("ID:7-1"));
-    }
-
-    @Test
     void shouldDescribeTheStartPositionSyntax() {
         IllegalArgumentException e =
                 assertThrows(IllegalArgumentException.class, () -> StartPosition.parse("yesterday"));
