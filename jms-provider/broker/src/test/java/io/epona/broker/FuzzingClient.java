@@ -45,7 +45,7 @@ final class FuzzingClient implements AutoCloseable {
     }
 
     private void connect() throws IOException {
-        version = values.oneIn(2) ? Protocol.VERSION : Protocol.EARLY_REQUEST_VERSION - 1;
+        version = values.oneIn(2) ? Protocol.VERSION : Protocol.MIN_VERSION;
         long id = 1_000 + values.random().nextInt(CONNECTIONS);
         String clientId = values.oneIn(3) ? "" : values.name("unruly-" + id + "-", 1);
         socket = new WireClient(port);

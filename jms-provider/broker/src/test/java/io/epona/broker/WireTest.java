@@ -18,6 +18,7 @@ import io.epona.protocol.wire.SessionOpenedDecoder;
 import io.epona.protocol.wire.WelcomeDecoder;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -175,9 +176,24 @@ class WireTest {
                     assertEquals(Math.min(version, Protocol.VERSION), welcome.protocolVersion());
                 }
             }
-            try (WireClient client =
-                    new WireClient(broker.port()).hello(Protocol.MIN_VERSION - 1, 7, false, "", 10_000)) {
-                client.read(DisconnectDecoder.TEMPLATE_ID);
+        }
+    }
+
+    @Test
+    void shouldTellAnOlderClientToUpgradeAtItsFirstFrame() throws Exception {
+        int version = Protocol.MIN_VERSION - 1;
+        try (EponaBroker broker = start();
+                WireClient anonymous = new WireClient(broker.port()).hello(version, 7, false, "", 10_000);
+                WireClient user = new WireClient(broker.port()).authenticate(version, "n,,n=alice,r=nonce")) {
+            for (WireClient client : List.of(anonymous, user)) {
+                WireClient.Frame frame = client.read(DisconnectDecoder.TEMPLATE_ID);
+                DisconnectDecoder disconnect = new DisconnectDecoder()
+                        .wrap(frame.buffer(), frame.body(), frame.blockLength(), frame.version());
+                assertEquals(ErrorCode.UNSUPPORTED_VERSION.number(), disconnect.code());
+                assertEquals(
+                        "client is too old for this broker, upgrade the client library: protocolVersion=29 supported=30-"
+                                + Protocol.VERSION,
+                        disconnect.reason());
             }
         }
     }

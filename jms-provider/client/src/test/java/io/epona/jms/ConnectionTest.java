@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.destination.EponaTopic;
 import io.epona.protocol.Protocol;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The rules of the API that need no particular conversation with the broker. */
 class ConnectionTest {
@@ -151,8 +152,9 @@ class ConnectionTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {Protocol.MIN_VERSION - 1, Protocol.VERSION + 1})
-    void shouldRejectAnUnknownBrokerVersion(int version) {
+    @CsvSource({Protocol.MIN_VERSION - 1 + ", upgrade the broker", Protocol.VERSION + 1 + ", upgrade the client library"
+    })
+    void shouldSayWhatToUpgradeForAnUnsupportedBrokerVersion(int version, String advice) {
         broker.protocolVersion = version;
 
         JMSException e = assertThrows(
@@ -162,6 +164,8 @@ class ConnectionTest {
                         .start());
 
         assertEquals("EPONA-1002", e.getErrorCode());
+        assertTrue(e.getMessage().contains(advice + ": protocolVersion=" + version), e::getMessage);
+        assertEquals(1, broker.starting("Hello").size());
     }
 
     @Test

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -252,19 +253,20 @@ class ResumeTest {
                         .getErrorCode());
     }
 
-    /** Such a broker would take it for a graceful close, forget the producer, and store the resent messages again. */
     @Test
-    void shouldSendNoDisconnectToASilentBrokerOfAnOlderVersion() throws JMSException {
+    void shouldNotKeepReconnectingToABrokerThatIsTooOld() throws Exception {
         connection.close();
-        broker.heartbeatMs = 20;
-        broker.protocolVersion = Protocol.RESUMABLE_DISCONNECT_VERSION - 1;
-        connection = new EponaConnectionFactory(broker.uri("clientId=c")).createConnection();
+        connection = new EponaConnectionFactory(broker.uri("clientId=c&resumeForever=1")).createConnection();
+        CompletableFuture<JMSException> failure = new CompletableFuture<>();
+        connection.setExceptionListener(failure::complete);
         connection.createSession();
 
-        broker.awaitCount("Hello resumed=1", 2);
+        broker.protocolVersion = Protocol.MIN_VERSION - 1;
+        broker.cut();
 
-        assertEquals(List.of(), broker.starting("Disconnect code=1009"));
-        broker.ignore(HelloDecoder.TEMPLATE_ID);
+        String text = failure.get(Await.DEADLINE_MS, TimeUnit.MILLISECONDS).getMessage();
+        assertTrue(text.startsWith("EPONA-1002 broker is too old for this client, upgrade the broker"), text);
+        assertEquals(1, broker.starting("Hello resumed=1").size());
     }
 
     @Test

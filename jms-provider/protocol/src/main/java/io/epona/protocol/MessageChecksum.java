@@ -7,8 +7,7 @@ import org.agrona.DirectBuffer;
 /**
  * The end-to-end checksum of a message: CRC-32C over all of its encoded bytes.
  *
- * <p>It travels beside the message, in frames and journal records, and not inside it. An older broker therefore drops
- * it instead of keeping a stale one when it rewrites the message.
+ * <p>It travels beside the message, in frames and journal records, and not inside it.
  */
 public final class MessageChecksum {
     /** Stands for a missing checksum. A message whose CRC happens to be this value is not checked. */

@@ -2,18 +2,13 @@ package io.epona.demo;
 
 import jakarta.jms.ConnectionFactory;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
-import java.util.zip.GZIPInputStream;
 
 /** Loads the client of a past build: its own classes, and the test class path for all others. */
 public final class ReleasedClient extends URLClassLoader {
-    private static final String CLASSES = "client-of-protocol-7.jar.gz";
     private static final String OWN = "io.epona.";
 
     /** @param jars of the release */
@@ -22,20 +17,6 @@ public final class ReleasedClient extends URLClassLoader {
         for (Path jar : jars) {
             addURL(jar.toUri().toURL());
         }
-    }
-
-    /**
-     * The client of protocol 7, built from commit 315fe54.
-     *
-     * @param directory where its classes are unpacked
-     */
-    public static ReleasedClient first(Path directory) throws IOException {
-        Path jar = directory.resolve("client.jar");
-        try (InputStream packed = ReleasedClient.class.getResourceAsStream(CLASSES);
-                InputStream classes = new GZIPInputStream(packed)) {
-            Files.copy(classes, jar, StandardCopyOption.REPLACE_EXISTING);
-        }
-        return new ReleasedClient(List.of(jar));
     }
 
     public ConnectionFactory factory(String uri) throws ReflectiveOperationException {

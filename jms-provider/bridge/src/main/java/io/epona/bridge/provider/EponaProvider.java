@@ -12,7 +12,6 @@ import io.epona.jms.message.EponaMessage;
 import io.epona.jms.message.EponaObjectMessage;
 import io.epona.jms.shard.ShardedConnection;
 import io.epona.protocol.EponaUri;
-import io.epona.protocol.ErrorCode;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.UriText;
 import io.epona.protocol.message.SenderProperties;
@@ -249,8 +248,8 @@ record EponaProvider(ProviderSettings settings) implements Provider {
     }
 
     /**
-     * The two settings in effect on each shard that may get the messages. An older broker shows at most those that are
-     * the destination's own properties.
+     * The two settings in effect on each shard that may get the messages. A user who may not read the report
+     * sees at most those that are the destination's own properties.
      */
     private List<Map<String, String>> duplicateDetection(DestinationName destination) throws JMSException {
         List<DuplicateDetectionRow> rows = read(ReportType.DUPLICATE_DETECTION, destination.toString());
@@ -262,7 +261,7 @@ record EponaProvider(ProviderSettings settings) implements Provider {
         return settingsOf(rows.stream().filter(row -> row.exists() == exists));
     }
 
-    /** The same for the targets of diverting routes. An older broker shows at most that there is such a route. */
+    /** The same for the targets of diverting routes. Such a user sees at most that there is such a route. */
     private List<Map<String, String>> divertedDuplicateDetection(DestinationName destination) throws JMSException {
         List<DuplicateDetectionRow> rows = read(ReportType.DIVERTED_DUPLICATE_DETECTION, destination.toString());
         if (rows != null) {
@@ -274,16 +273,12 @@ record EponaProvider(ProviderSettings settings) implements Provider {
         return diverts ? List.of(Map.of()) : List.of();
     }
 
-    /** Returns null if the broker lacks the report, or the user may not read it. */
+    /** Returns null if the user may not read the report. */
     private <R extends Row> List<R> read(ReportType<R> report, String argument) throws JMSException {
         List<R> rows = new ArrayList<>();
         try (EponaAdmin admin = admin()) {
             admin.forEachRow(report.name(), argument, report.reading(rows::add));
-        } catch (JMSException e) {
-            if (!(e instanceof JMSSecurityException)
-                    && !ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())) {
-                throw e;
-            }
+        } catch (JMSSecurityException e) {
             return null;
         }
         return rows;

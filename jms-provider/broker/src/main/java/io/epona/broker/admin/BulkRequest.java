@@ -20,7 +20,7 @@ public record BulkRequest(
         int targetShard,
         boolean isForced,
         long dueMs) {
-    /** All messages stay on this shard. The frame of an older client has this value too. */
+    /** All messages stay on this shard. */
     static final int SAME_SHARD = MoveMessagesDecoder.targetShardNullValue();
 
     /** Marks a request that is not about delayed messages. */

@@ -74,7 +74,7 @@ public final class ShardMapHandler {
         ShardMap map = request.get(() -> validate(shard, text));
         if (!map.equals(shards.map())) {
             ShardTask task = shards.task().get();
-            adopt(request, shard, map, task == null || task.isEndedBy(shards.map(), map) ? null : task);
+            adopt(request, shard, map, task == null || task.isEndedBy(map) ? null : task);
         } else if (map.moving() == null && map.equals(shards.durableMap())) {
             // Every move begins with such a repetition, and then looks for open transactions.
             connections.flushClients();
@@ -114,7 +114,7 @@ public final class ShardMapHandler {
     private static boolean fits(ShardTask task, ShardMap map) {
         return task instanceof ShardTask.Cancel
                 ? map.moving() != null && task.equals(ShardTask.Cancel.of(map.moving()))
-                : !task.isEndedBy(map, map);
+                : !task.isEndedBy(map);
     }
 
     /**
@@ -145,7 +145,7 @@ public final class ShardMapHandler {
         request.whenDurable(() -> {
             shards.task().onDurable(task);
             shards.onDurable(map);
-            connections.announce(previous);
+            connections.announce();
         });
     }
 

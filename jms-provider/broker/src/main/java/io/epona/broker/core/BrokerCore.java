@@ -227,7 +227,7 @@ public final class BrokerCore {
         return siteStore.cutState().seal().exists();
     }
 
-    /** Called for the input of a client that is too old to pass that on, or may not know it. */
+    /** Called for a request that may depend on another shard's work beyond its seal, although no token says so. */
     public void onExposed() {
         site.ifPresent(agent -> agent.cuts().onExposed());
     }

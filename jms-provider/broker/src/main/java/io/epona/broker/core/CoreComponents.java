@@ -56,7 +56,6 @@ import io.epona.broker.session.ConsumerRequestHandler;
 import io.epona.broker.session.ConsumerSources;
 import io.epona.broker.session.DeliveryRecall;
 import io.epona.broker.session.DestinationCheckHandler;
-import io.epona.broker.session.PromotionGuard;
 import io.epona.broker.session.QueueBrowseHandler;
 import io.epona.broker.session.ResponseSender;
 import io.epona.broker.session.ShardConnections;
@@ -536,7 +535,7 @@ final class CoreComponents {
                 sessions,
                 state.flags(),
                 state.duplicateDetector(),
-                new PromotionGuard(state.site(), state.duplicateDetector(), effects));
+                state.site());
     }
 
     private ConnectionAcceptor acceptor(ClientRequestDecoder requests) {

@@ -23,10 +23,9 @@ public interface BrokerEventLoop {
     default void flush() {}
 
     /**
-     * Sends a cut's token to each client ahead of its next frames. The frames of a client that is too old to forward it
-     * are held instead.
+     * Sends a cut's token to each client ahead of its next frames.
      *
-     * @param token 0 ends both
+     * @param token 0 ends that
      */
     default void setCutToken(long token) {}
 

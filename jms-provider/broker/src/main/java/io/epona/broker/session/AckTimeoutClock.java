@@ -13,7 +13,6 @@ final class AckTimeoutClock {
     private long aheadCount;
 
     private long elapsedMs;
-    private boolean hasForcedResume;
 
     /**
      * @param settledCount the session's settlements so far
@@ -45,7 +44,6 @@ final class AckTimeoutClock {
 
     void restart() {
         elapsedMs = 0;
-        hasForcedResume = false;
     }
 
     RateAllowance allowance() {
@@ -54,12 +52,5 @@ final class AckTimeoutClock {
 
     long elapsedMs() {
         return elapsedMs;
-    }
-
-    /** Returns true for the first call since the clock has started. */
-    boolean tryForceResume() {
-        boolean isFirst = !hasForcedResume;
-        hasForcedResume = true;
-        return isFirst;
     }
 }

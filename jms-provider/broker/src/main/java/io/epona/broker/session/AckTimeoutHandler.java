@@ -16,8 +16,8 @@ import java.util.List;
 
 /**
  * Takes deliveries back at the acknowledgement timeout, and counts and logs them. A client that applies the timeout
- * itself has already made their acknowledgement fail. Any other could still acknowledge them, so its connection is
- * closed, or its gateway closes the consumer. Event loop only.
+ * itself has already made their acknowledgement fail. A gateway's client could still acknowledge them, so its
+ * connection is closed, or its gateway closes the consumer. Event loop only.
  */
 public final class AckTimeoutHandler {
     private static final AsyncLogger LOGGER = AsyncLogger.of(AckTimeoutHandler.class);
@@ -143,14 +143,7 @@ public final class AckTimeoutHandler {
         long oldest = overdue.queueConsumer().firstInFlight(Long.MIN_VALUE);
         overdue.requeue(oldest, oldest, ofOldest);
         connection.consumers().all().forEach(consumer -> consumer.requeueAll(RedeliveryCause.INTERRUPTED));
-        String reason = describe(overdue.queue(), timeoutMs);
-        if (connection.isGateway()) {
-            connections.close(connection, ErrorCode.CONSUMER_TIMED_OUT, reason);
-        } else {
-            // An older client does not know that code.
-            connections.close(
-                    connection, ErrorCode.CLOSED_BY_ADMINISTRATOR, ErrorCode.CONSUMER_TIMED_OUT.label() + " " + reason);
-        }
+        connections.close(connection, ErrorCode.CONSUMER_TIMED_OUT, describe(overdue.queue(), timeoutMs));
     }
 
     /**

@@ -46,10 +46,6 @@ final class AckTimeoutSuspects {
      * @param first see {@link #firstOf}
      */
     RedeliveryCause onTimeout(BrokerConnection connection, BrokerConsumer first) {
-        if (!connection.isGateway()) {
-            // An older JMS client sorts its prefetch buffer by priority.
-            return first.mayOldestBeOvertaken() ? RedeliveryCause.INTERRUPTED : RedeliveryCause.SUSPECTED;
-        }
         Client client = clientOf(connection);
 
         Suspect oldest =

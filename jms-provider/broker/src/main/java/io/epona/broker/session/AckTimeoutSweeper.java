@@ -12,8 +12,6 @@ import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.broker.transaction.xa.XaBranchAssociations;
-import io.epona.protocol.ErrorCode;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.XidFormat;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,8 +24,8 @@ import java.util.concurrent.TimeUnit;
  * Finds the consumers and XA branches that exceed an acknowledgement timeout. It samples them periodically, so a
  * delivery needs no timestamp, and has no timer while no destination has a timeout. Event loop only.
  *
- * <p>Only a client knows whether a delivery is with its application or in its prefetch buffer. So a current JMS client
- * is asked to apply the timeout itself. For any other, an {@link AckTimeoutClock} infers it.
+ * <p>Only a client knows whether a delivery is with its application or in its prefetch buffer. So a JMS client
+ * is asked to apply the timeout itself. For a gateway's client, an {@link AckTimeoutClock} infers it.
  */
 public final class AckTimeoutSweeper implements DestinationListener {
     private static final int SAMPLES_PER_TIMEOUT = 8;
@@ -147,7 +145,7 @@ public final class AckTimeoutSweeper implements DestinationListener {
                 } else if (connection.isUp()) {
                     clock.advance(elapsedMs, settledCount);
                     clock.allowance().advance(elapsedMs, roundMs, inFlightCount);
-                    if (!appliesTimeout(connection) && (isStreamBlocked || session.isUnderBackpressure())) {
+                    if (connection.isGateway() && (isStreamBlocked || session.isUnderBackpressure())) {
                         clock.restart();
                     }
                     overdue = isOverdue(connection, consumer, clock, timeoutMs) ? consumer : overdue;
@@ -194,24 +192,16 @@ public final class AckTimeoutSweeper implements DestinationListener {
 
     /**
      * How many deliveries the application may process before a consumer's oldest. A gateway's client may serve all its
-     * consumers with one thread, in the order of arrival. An older JMS client reorders by priority, but a session that
-     * settles anything does not hang.
+     * consumers with one thread, in the order of arrival.
      */
     private static long aheadCount(BrokerConnection connection, BrokerConsumer consumer, long inFlightCount) {
-        if (connection.isGateway()) {
-            return inFlightCount - consumer.unacknowledgedCount();
-        }
-        return appliesTimeout(connection) ? 0 : Long.MAX_VALUE;
-    }
-
-    private static boolean appliesTimeout(BrokerConnection connection) {
-        return !connection.isGateway() && connection.protocolVersion() >= Protocol.ACK_TIMEOUT_VERSION;
+        return connection.isGateway() ? inFlightCount - consumer.unacknowledgedCount() : 0;
     }
 
     /** Always false for a client that applies the timeout itself, which is asked to instead. */
     private boolean isOverdue(
             BrokerConnection connection, BrokerConsumer consumer, AckTimeoutClock clock, long timeoutMs) {
-        if (!appliesTimeout(connection)) {
+        if (connection.isGateway()) {
             return clock.elapsedMs() >= clock.allowance().extend(timeoutMs);
         } else if (clock.elapsedMs() + intervalMs > timeoutMs / SAMPLES_PER_TIMEOUT && consumer.isWritable()) {
             clock.restart();
@@ -224,27 +214,17 @@ public final class AckTimeoutSweeper implements DestinationListener {
         return false;
     }
 
-    /**
-     * An older client with {@code DUPS_OK_ACKNOWLEDGE} may only have batched its acknowledgements. A resume flushes
-     * them.
-     */
     private void onOverdue(BrokerConnection connection, BrokerConsumer consumer) {
         long timeoutMs = timeoutMs(consumer.queue());
-        if (!connection.isGateway() && clocks.get(consumer).tryForceResume()) {
-            connections.interrupt(
-                    connection, ErrorCode.PEER_SILENT, AckTimeoutHandler.describe(consumer.queue(), timeoutMs));
-            connection.awaitResume();
+        BrokerConsumer first = AckTimeoutSuspects.firstOf(consumer.session());
+        RedeliveryCause ofFirst = suspects.onTimeout(connection, first);
+        RedeliveryCause ofOldest = first == consumer ? ofFirst : RedeliveryCause.INTERRUPTED;
+        if (canDetach(connection, consumer)) {
+            handler.awaitDetach(connection, consumer, ofOldest);
+            clocks.get(consumer).restart();
+            frames.checkAckTimeout(connection.clientSocket(), consumer.number(), timeoutMs, false);
         } else {
-            BrokerConsumer first = AckTimeoutSuspects.firstOf(consumer.session());
-            RedeliveryCause ofFirst = suspects.onTimeout(connection, first);
-            RedeliveryCause ofOldest = first == consumer ? ofFirst : RedeliveryCause.INTERRUPTED;
-            if (canDetach(connection, consumer)) {
-                handler.awaitDetach(connection, consumer, ofOldest);
-                clocks.get(consumer).restart();
-                frames.checkAckTimeout(connection.clientSocket(), consumer.number(), timeoutMs, false);
-            } else {
-                handler.closeConnection(connection, consumer, timeoutMs, ofOldest);
-            }
+            handler.closeConnection(connection, consumer, timeoutMs, ofOldest);
         }
     }
 
@@ -314,7 +294,7 @@ public final class AckTimeoutSweeper implements DestinationListener {
             List<XaBranch> timed = byProducer.getOrDefault(session.producerId(), List.of());
             if (!connection.isUp()) {
                 timed.forEach(branch -> branch.onAgeReported(0));
-            } else if (!timed.isEmpty() && connection.protocolVersion() >= Protocol.BRANCH_AGE_VERSION) {
+            } else if (!timed.isEmpty()) {
                 frames.checkBranchAges(connection.clientSocket(), session.number());
             }
         }
@@ -346,7 +326,7 @@ public final class AckTimeoutSweeper implements DestinationListener {
             }
         });
         for (BrokerConnection connection : connections.from(0)) {
-            if (appliesTimeout(connection) && connection.isUp()) {
+            if (!connection.isGateway() && connection.isUp()) {
                 connection.consumers().all().forEach(consumer -> checkIfInvolved(connection, consumer, branch));
             }
         }

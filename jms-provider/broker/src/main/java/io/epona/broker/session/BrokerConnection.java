@@ -33,7 +33,6 @@ import java.util.function.Predicate;
  */
 public final class BrokerConnection implements SendingClient {
     private final SessionFactory sessionFactory;
-    private final PromotionGuard promotions;
     private final AbandonedSubscribers abandoned;
     private final AllConnectionsTotals totals;
     private final ConnectionAuthorizer authorizer;
@@ -71,10 +70,8 @@ public final class BrokerConnection implements SendingClient {
             ConsumedQueueRecorder consumedQueues,
             AllConnectionsTotals totals,
             SessionFactory sessionFactory,
-            AbandonedSubscribers abandoned,
-            PromotionGuard promotions) {
+            AbandonedSubscribers abandoned) {
         this.abandoned = abandoned;
-        this.promotions = promotions;
         this.number = number;
         this.sinceMs = sinceMs;
         this.sender = sender;
@@ -90,28 +87,15 @@ public final class BrokerConnection implements SendingClient {
     /** Sets the version that was negotiated on the current socket. */
     public void setProtocolVersion(int version) {
         protocolVersion = version;
-        quotas().setProtocolVersion(version);
     }
 
     int protocolVersion() {
         return protocolVersion;
     }
 
-    /** Whether the client can decompress messages. If not, the broker does it. */
-    boolean supportsCompression() {
-        return protocolVersion >= Protocol.COMPRESSION_VERSION;
-    }
-
     /** A gateway's clients choose their own prefetch. */
     boolean acceptsPrefetchLimit() {
-        return protocolVersion >= Protocol.PREFETCH_LIMIT_VERSION && !isGateway();
-    }
-
-    /** The longest stored message that the client can receive. */
-    int maxReceivableLength() {
-        return protocolVersion >= Protocol.MESSAGE_LIMIT_VERSION
-                ? Integer.MAX_VALUE
-                : Protocol.MAX_MESSAGE_LENGTH + Protocol.MAX_MESSAGE_GROWTH;
+        return !isGateway();
     }
 
     AllConnectionsTotals totals() {
@@ -152,8 +136,7 @@ public final class BrokerConnection implements SendingClient {
 
     /** An early session starts with credit, so a client could evade a send rate by opening many. */
     private boolean admitInAdvance() {
-        return protocolVersion >= Protocol.EARLY_REQUEST_VERSION
-                && !isGateway()
+        return !isGateway()
                 && sessions.size() + permits.count() < CoreSettings.MAX_PER_CONNECTION
                 && !quotas().isLimited(Quota.SEND_RATE)
                 && totals.admitInAdvance(ObjectSizeEstimates.SESSION);
@@ -165,13 +148,6 @@ public final class BrokerConnection implements SendingClient {
 
     public ClientQuotas quotas() {
         return authorizer.quotas();
-    }
-
-    /** Called for a frame that may refer to work on an earlier socket; see {@link PromotionGuard}. */
-    public void checkMayResumeWork() {
-        if (isResuming) {
-            promotions.requireAdmitted(id(), protocolVersion());
-        }
     }
 
     /** Whether the client is still restoring what it had before a reconnect. */
@@ -304,7 +280,7 @@ public final class BrokerConnection implements SendingClient {
 
     @Override
     public SenderVerifier senderVerifier() {
-        return new SenderVerifier(authorizer, this::protocolVersion);
+        return new SenderVerifier(authorizer);
     }
 
     /** Returns the identity of the sender of this connection's messages. */
@@ -398,11 +374,6 @@ public final class BrokerConnection implements SendingClient {
      */
     public boolean hasBeenUp() {
         return hasBeenUp;
-    }
-
-    /** Notes that the client has been told to resume, since its socket ends only later. */
-    void awaitResume() {
-        isResuming = true;
     }
 
     /** Whether the client has a socket, and has declared its state on it. */
@@ -501,7 +472,6 @@ public final class BrokerConnection implements SendingClient {
     public void finishResume(boolean hadShortLived) {
         isResuming = false;
         hasBeenUp = true;
-        promotions.admit(id(), protocolVersion());
         abandoned.remove(id());
         consumers.finishResume();
         for (BrokerSession session : sessions.values().toArray(new BrokerSession[0])) {
@@ -520,7 +490,6 @@ public final class BrokerConnection implements SendingClient {
      */
     void close(boolean isOrderly) {
         socket.detach();
-        promotions.onClosed(id(), isOrderly);
         consumedQueues.onConnectionClosing(isOrderly);
         if (!isOrderly && !isGateway() && !consumers.sharedNonDurable().isEmpty()) {
             abandoned.add(id(), consumers.sharedNonDurable());

@@ -20,15 +20,12 @@ import io.epona.broker.runtime.MessageStageLatencies;
 import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.storage.memory.ReferenceCountCheck;
 import io.epona.broker.transaction.DeliveryIdRange;
-import io.epona.logging.AsyncLogger;
 import io.epona.protocol.Protocol;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.Arrays;
 
 /** The broker's side of a JMS consumer: links a {@link QueueConsumer} to the client's connection. Event loop only. */
 public final class BrokerConsumer implements ConsumerDeliverySender {
-    private static final AsyncLogger LOGGER = AsyncLogger.of(BrokerConsumer.class);
-
     /** A consumer that has acknowledged nothing for this long is slow, if messages are waiting. */
     private static final long SLOW_MS = 30_000;
 
@@ -207,13 +204,6 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         return progress;
     }
 
-    /**
-     * Whether a message of a higher priority waited with the oldest delivery when the application took its next one.
-     */
-    boolean mayOldestBeOvertaken() {
-        return consumer.isOldestOutranked(progress.leftCount());
-    }
-
     @Override
     public BrokerSession session() {
         return session;
@@ -261,7 +251,6 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         connection.consumers().dropDeferredPoll(this);
         consumer.resumeAt(nextDeliveryId);
         order.rewind(nextDeliveryId);
-        consumer.limitInFlight(Protocol.MAX_IN_FLIGHT);
         generation = connection.generation();
         prefetchLimit = 0;
     }
@@ -289,7 +278,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         consumer.configureGroups(options.loads(), options.reportsStarvation());
         consumer.onOpened(options.isRecallable());
         new PrefetchRecall(queue()).onOpened(consumer);
-        writer.onOpened(options.acceptsBatches(), connection.supportsCompression());
+        writer.onOpened(options.acceptsBatches());
     }
 
     /**
@@ -544,21 +533,6 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     @Override
     public IsolationTurn isolationTurn() {
         return connection.consumers().isolationTurn();
-    }
-
-    @Override
-    public int maxLength() {
-        return connection.maxReceivableLength();
-    }
-
-    @Override
-    public void onTooLong(int length) {
-        LOGGER.warn(
-                "consumer skips the messages that are too long for its client, upgrade that: destination={} length={} limit={} {}",
-                queue().fullName().destination(),
-                length,
-                Protocol.MAX_MESSAGE_LENGTH,
-                connection.describeClient());
     }
 
     @Override

@@ -16,7 +16,6 @@ import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.broker.transaction.xa.CrossShardKeyHolds;
 import io.epona.broker.transaction.xa.XaBranchAssociations;
-import io.epona.protocol.Protocol;
 import java.util.function.Supplier;
 
 /** Assembles the parts of a session. Event loop only. */
@@ -109,12 +108,11 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
     }
 
     private ProducerCredit newCredit(BrokerConnection connection, int number) {
-        SessionSendRate rate =
-                new SessionSendRate(connection.quotas(), connection::maySendAhead, (bytesPerSecond, isThrottled) -> {
-                    if (connection.protocolVersion() >= Protocol.QUOTA_VERSION) {
-                        connection.write(socket -> frames.sendRateLimit(socket, number, bytesPerSecond, isThrottled));
-                    }
-                });
+        SessionSendRate rate = new SessionSendRate(
+                connection.quotas(),
+                connection::maySendAhead,
+                (bytesPerSecond, isThrottled) ->
+                        connection.write(socket -> frames.sendRateLimit(socket, number, bytesPerSecond, isThrottled)));
         return flow.newCredit(rate, bytes -> connection.write(socket -> frames.producerCredit(socket, number, bytes)));
     }
 

@@ -96,9 +96,7 @@ final class BrowsePage {
     Progress send(ClientSocket socket) {
         while (count < request.messages() && bytes < Math.min(request.bytes(), MAX_BYTES) && iterator.next(budget)) {
             int length = iterator.chunk().length(iterator.index());
-            if (length > connection.maxReceivableLength()
-                    || !browser.isBrowsable(iterator.chunk(), iterator.index())
-                    || !fetch()) {
+            if (!browser.isBrowsable(iterator.chunk(), iterator.index()) || !fetch()) {
                 continue;
             } else if (length > Protocol.LARGE_FRAME_LENGTH && !socket.admitsLarge(iterator.number(), length)) {
                 iterator.stepBack();
@@ -142,9 +140,6 @@ final class BrowsePage {
         budget.chargeMessage(length, filter == null ? 0 : filter.cost());
         QueuedMessageReader message = browser.read(iterator.chunk(), iterator.index(), selector);
         if (message != null) {
-            if (!connection.supportsCompression()) {
-                message.decompress();
-            }
             responses.frames().browsed(socket, request.request(), request.session(), iterator, message);
             count++;
             bytes += Math.max(length, message.length());

@@ -19,6 +19,7 @@ import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.memory.ReferenceCountCheck;
 import io.epona.broker.storage.producer.DuplicateSendDetector;
+import io.epona.broker.storage.site.SiteStore;
 import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.broker.users.Quota;
 import io.epona.broker.users.User;
@@ -66,7 +67,7 @@ public final class ConnectionRegistry implements JournaledState {
     private final AllConnectionsTotals totals;
     private final RedeliveryFlags flags;
     private final AbandonedSubscribers abandoned;
-    private final PromotionGuard promotions;
+    private final SiteStore site;
     private final QuotaAccounts quotaAccounts;
     private final Predecessors predecessors;
     private final Map<String, BrokerConnection> byClientId = new HashMap<>();
@@ -91,9 +92,9 @@ public final class ConnectionRegistry implements JournaledState {
             BrokerSessionFactory sessionFactory,
             RedeliveryFlags flags,
             DuplicateSendDetector producers,
-            PromotionGuard promotions) {
+            SiteStore site) {
         this.abandoned = new AbandonedSubscribers(producers, effects);
-        this.promotions = promotions;
+        this.site = site;
         this.settings = settings;
         this.access = access;
         this.loop = loop;
@@ -119,8 +120,8 @@ public final class ConnectionRegistry implements JournaledState {
         return predecessors;
     }
 
-    public PromotionGuard promotions() {
-        return promotions;
+    public SiteStore site() {
+        return site;
     }
 
     public RedeliveryFlags redeliveryFlags() {
@@ -152,16 +153,9 @@ public final class ConnectionRegistry implements JournaledState {
      *
      * @param user null for an anonymous client
      * @param name the name that the client gave the connection
-     * @param version the protocol version that was negotiated
      */
     public AdmittedConnection admit(
-            ClientSocket clientSocket,
-            User user,
-            ConnectionId id,
-            String clientId,
-            String name,
-            boolean isResuming,
-            int version)
+            ClientSocket clientSocket, User user, ConnectionId id, String clientId, String name, boolean isResuming)
             throws RequestRejectedException {
         BrokerConnection known = byId.get(id);
         if (known != null && !User.isSame(known.user(), user)) {
@@ -190,7 +184,7 @@ public final class ConnectionRegistry implements JournaledState {
             if (!isSupervisor) {
                 checkRoom(clientSocket.isGateway());
             }
-            ClientQuotas quotas = admitToQuota(user, clientId, isResuming, version);
+            ClientQuotas quotas = admitToQuota(user, clientId, isResuming);
             totals.admitConnection(user, clientSocket);
             freeClientId(clientId);
             BrokerConnection connection = newConnection(user, quotas, id, clientId, clientSocket.gatewayProtocol());
@@ -216,10 +210,8 @@ public final class ConnectionRegistry implements JournaledState {
         return new AdmittedConnection(known, true);
     }
 
-    private ClientQuotas admitToQuota(User user, String clientId, boolean isResuming, int version)
-            throws RequestRejectedException {
+    private ClientQuotas admitToQuota(User user, String clientId, boolean isResuming) throws RequestRejectedException {
         ClientQuotas quotas = quotaAccounts.login(user);
-        quotas.setProtocolVersion(version);
         // A restarted application replaces the detached connection that has its client id.
         BrokerConnection holder = byClientId.get(clientId);
         boolean replacesOwn = holder != null && holder.quotas().creator().equals(quotas.creator());
@@ -253,8 +245,7 @@ public final class ConnectionRegistry implements JournaledState {
                 new ConsumedQueueRecorder(socket.isGateway() ? id.asGateway() : id, flags, effects, destinations, loop),
                 totals,
                 sessionFactory,
-                abandoned,
-                promotions);
+                abandoned);
     }
 
     /**

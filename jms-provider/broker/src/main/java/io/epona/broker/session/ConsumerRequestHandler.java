@@ -95,9 +95,6 @@ public final class ConsumerRequestHandler {
     /** Opens a consumer. */
     public void open(BrokerConnection connection, OpenRequest request, List<Claim> held)
             throws RequestRejectedException {
-        if (request.nextDeliveryId() > 1) {
-            connection.checkMayResumeWork();
-        }
         BrokerSession session = connection.session(request.session());
         BrokerConsumer known = connection.consumers().find(request.consumer());
         if (known != null && (!request.isResumed() || known.session() != session)) {
@@ -126,10 +123,13 @@ public final class ConsumerRequestHandler {
         if (known == null && request.isInUse()) {
             consumer.queue().suspects().counts().onLostClientResumed();
         }
-        // Only a rollback takes from a known consumer what its client still claims.
-        long settledTo = request.settledTo() < 0 && known != null ? nextDeliveryId : request.settledTo();
         consumer.claims()
-                .begin(request.request(), nextDeliveryId, countHeld(request, held), hasReservationEnded, settledTo);
+                .begin(
+                        request.request(),
+                        nextDeliveryId,
+                        countHeld(request, held),
+                        hasReservationEnded,
+                        request.settledTo());
         claim(connection, consumer, held, request.isResumed() || connection.isResuming());
     }
 

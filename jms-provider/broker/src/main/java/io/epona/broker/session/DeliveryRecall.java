@@ -3,7 +3,6 @@ package io.epona.broker.session;
 import io.epona.broker.destination.delivery.MovingKeyHolds;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
-import io.epona.protocol.Protocol;
 
 /**
  * Recalls a message in flight that a move waits for. A prefetched one is returned at once. If the application has
@@ -27,9 +26,7 @@ public final class DeliveryRecall {
     /** The queue's other consumers may block the move next. They get no timeout, and only start to measure. */
     public void recall(MessageQueue queue, long messageNumber) {
         for (BrokerConnection connection : connections.from(0)) {
-            if (connection.isGateway()
-                    || connection.protocolVersion() < Protocol.RECALL_VERSION
-                    || !connection.isUp()) {
+            if (connection.isGateway() || !connection.isUp()) {
                 continue;
             }
             for (BrokerConsumer consumer : connection.consumers().all()) {

@@ -25,8 +25,6 @@ final class DeliveryWriter {
     /** Replaced whenever the consumer is opened on a socket. */
     private DeliveryEncoding encoding = new DeliveryEncoding(false);
 
-    private boolean acceptsCompression;
-
     /** The trace event shared by all deliveries on a socket; null before the first. */
     private DeliveryTrace.DeliveryTraceDetail traceEvent;
 
@@ -56,8 +54,7 @@ final class DeliveryWriter {
     }
 
     /** Called whenever the consumer is opened on a socket. */
-    void onOpened(boolean acceptsBatches, boolean isCompressionAccepted) {
-        acceptsCompression = isCompressionAccepted;
+    void onOpened(boolean acceptsBatches) {
         encoding = new DeliveryEncoding(acceptsBatches);
         // The client's address may have changed.
         traceEvent = null;
@@ -99,9 +96,6 @@ final class DeliveryWriter {
             QueuedMessageReader message = reader.read(chunk, from + i, isHistory(subscription, chunk, from + i));
             if (reader.extendExpiration(chunk, from + i)) {
                 encoding.disableCache();
-            }
-            if (!acceptsCompression) {
-                consumer.chargeBytes(message.decompress());
             }
             frames.delivery(socket, number, firstId + i, chunk, from + i, message, encoding);
         }

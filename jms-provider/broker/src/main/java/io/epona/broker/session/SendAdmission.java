@@ -191,7 +191,7 @@ final class SendAdmission {
     private void checkDuplicateId(SendMode mode, SendDestination target, SentMessage message)
             throws RequestRejectedException {
         if (mode != SendMode.UNCONFIRMED && countIds(target, message) > 0) {
-            router.duplicates().admit(target, message, authorizer.shards().isCurrentRouter());
+            router.duplicates().admit(target, message, authorizer.shards().isRouting());
         }
     }
 

@@ -19,7 +19,6 @@ import io.epona.protocol.message.SenderStamper;
 import io.epona.protocol.message.SenderStamper.Claim;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.IntSupplier;
 
 /**
  * Decides the {@code JMSXUserID} of what one connection sends to a broker with logins. A broker that verifies senders
@@ -30,12 +29,10 @@ import java.util.function.IntSupplier;
  */
 public final class SenderVerifier {
     private final ConnectionAuthorizer authorizer;
-    private final IntSupplier protocolVersion;
     private final OriginVerifier origins;
 
-    SenderVerifier(ConnectionAuthorizer authorizer, IntSupplier protocolVersion) {
+    SenderVerifier(ConnectionAuthorizer authorizer) {
         this.authorizer = authorizer;
-        this.protocolVersion = protocolVersion;
         this.origins = new OriginVerifier(authorizer);
     }
 
@@ -137,14 +134,12 @@ public final class SenderVerifier {
         return new StoredMessage(copy, 0, copy.capacity(), MessageChecksum.of(copy, 0, copy.capacity()));
     }
 
-    /** Audits the attempt. An older client would report a code that it does not know as a protocol violation. */
+    /** Audits the attempt. */
     private RequestRejectedException forgery(String claimed, PermissionScope destination) {
         authorizer.auditDenial(Permission.IMPERSONATE, destination);
         boolean isShown = claimed != null && claimed.length() <= Protocol.MAX_USER_LENGTH;
         return new RequestRejectedException(
-                protocolVersion.getAsInt() >= Protocol.VERIFIED_SENDER_VERSION
-                        ? ErrorCode.FORGED_SENDER
-                        : ErrorCode.NOT_AUTHORIZED,
+                ErrorCode.FORGED_SENDER,
                 "JMSXUserID is not the authenticated user, which needs the permission impersonate: user="
                         + authorizer.userName() + " claimed=" + (isShown ? claimed : "(not one name)")
                         + " destination=" + destination);

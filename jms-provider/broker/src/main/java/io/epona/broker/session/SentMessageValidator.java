@@ -66,7 +66,7 @@ final class SentMessageValidator {
     }
 
     /**
-     * Rejects a message whose client did not know the limit: it is older, or sent it to another broker first.
+     * Rejects a message whose client did not know the limit: it has sent it to another broker first.
      *
      * @param growth what the broker has added, which does not count. Nor does the stamp that an imported message
      *     already has, or a duplicate trail

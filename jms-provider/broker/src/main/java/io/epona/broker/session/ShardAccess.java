@@ -13,7 +13,6 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.security.quota.ClientQuotas;
 import io.epona.broker.security.quota.SharedSendRate;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.TransactionStatusCheckProtocol;
 import io.epona.protocol.reason.ReasonTexts;
 import io.epona.protocol.shard.DefinitionChange;
@@ -34,16 +33,11 @@ import java.util.function.Consumer;
  * waits for the backlog there. It sends to the new shard once the slots are assigned. Event loop only.
  */
 public final class ShardAccess {
-    /** The reason for ending a connection that {@link #cannotFollow}. */
-    public static final String CANNOT_FOLLOW =
-            "a shard's address may have changed, which this client is too old to follow: connect again";
-
     private final ShardMembership shards;
     private final DestinationPolicyResolver policies;
     private final Consumer<SharedUse> toClient;
     private final Consumer<SharedUse> toSupervisors;
     private boolean isRouting;
-    private boolean isCurrentRouter;
     private boolean isReconciler;
     private long appliedVersion;
 
@@ -54,14 +48,8 @@ public final class ShardAccess {
         this.policies = policies;
     }
 
-    public void setRouting(boolean routes, int protocolVersion) {
+    public void setRouting(boolean routes) {
         isRouting = routes;
-        isCurrentRouter = routes && protocolVersion >= Protocol.ACROSS_SHARDS_VERSION;
-    }
-
-    /** Whether the client routes, and has at least {@link Protocol#ACROSS_SHARDS_VERSION}. */
-    boolean isCurrentRouter() {
-        return isCurrentRouter;
     }
 
     public boolean isRouting() {
@@ -108,16 +96,6 @@ public final class ShardAccess {
         if (problem != null) {
             throw new ProtocolViolationException(ErrorCode.WRONG_SHARD, problem + " shard=" + shard);
         }
-    }
-
-    /**
-     * Whether a client must not learn the current map. An older one takes a shard with a new address for a new shard,
-     * and restarts its sessions' sequences there, so that its sends would be confirmed and discarded as duplicates.
-     *
-     * @param version of the map that the client has
-     */
-    public static boolean cannotFollow(ShardMembership shards, int protocolVersion, long version) {
-        return protocolVersion < Protocol.READDRESS_VERSION && version < shards.addressesSince();
     }
 
     /**
@@ -204,7 +182,7 @@ public final class ShardAccess {
             return rule.acceptingShards() == ShardSets.of(shards.shard());
         } else if (group != MessageGroupKey.NONE) {
             return rule.owner(ShardRule.slotOfGroup(group)) == shards.shard();
-        } else if (isCurrentRouter && duplicates.takesIdSlot(message)) {
+        } else if (duplicates.takesIdSlot(message)) {
             boolean isOwner = rule.owner(DuplicateIdSlot.SLOT) == shards.shard();
             if (isOwner || !duplicates.isForeignId()) {
                 return isOwner;
@@ -282,10 +260,7 @@ public final class ShardAccess {
         return policies.isForDeadLetters(queue) || queue.startsWith(TransactionStatusCheckProtocol.queueOf(""));
     }
 
-    /**
-     * The rejection for a destination that is not whole on this shard. It uses an error code that clients from before
-     * shards know.
-     */
+    /** The rejection for a destination that is not whole on this shard. */
     private RequestRejectedException notWhole(String name, int owners) {
         String problem = Integer.bitCount(owners) == 1
                 ? "destination is on another shard; connect there, or use a client that routes: "
@@ -311,8 +286,8 @@ public final class ShardAccess {
 
     /**
      * Tells the other shards of a destination that it exists, and who has created it. Their next sender would otherwise
-     * need the permission and the quota to create it again. The supervisors relay that too, since the client may be
-     * old, or end while a shard is down.
+     * need the permission and the quota to create it again. The supervisors relay that too, since the client may not
+     * route, or end while a shard is down.
      */
     public void shareCreation(String name, boolean isQueue, String creator) {
         int owners = shards.map() == null ? 0 : shards.map().shardsOf(name, isQueue);
@@ -329,13 +304,13 @@ public final class ShardAccess {
         if (rate != null) {
             ShardRule rule = shards.map().ruleFor(destination.nameText(), destination.isQueue());
             int others = rule.isPartitioned() ? rule.finalShards() & ~ShardSets.of(shards.shard()) : 0;
-            rate.onSent(length, others, isCurrentRouter ? toClient : null);
+            rate.onSent(length, others, isRouting ? toClient : null);
         }
     }
 
     /** Sends a message to another shard through this client, if that can relay it. */
     void relay(SharedUse use) {
-        if (isCurrentRouter) {
+        if (isRouting) {
             toClient.accept(use);
         }
     }

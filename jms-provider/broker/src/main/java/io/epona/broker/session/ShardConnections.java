@@ -10,7 +10,6 @@ import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.BranchResolution;
 import io.epona.protocol.shard.HoldResolution;
-import io.epona.protocol.shard.ShardMap;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,24 +36,18 @@ public final class ShardConnections {
 
     /**
      * Sends the map to clients that route. Others learn by an error what they may no longer use.
-     *
-     * @param previous the map before it; null for none
      */
-    public void announce(ShardMap previous) {
+    public void announce() {
         for (BrokerConnection connection : List.copyOf(connections.from(0))) {
             ShardAccess access = connection.authorizer().shards();
-            if (access.isRouting()
-                    && previous != null
-                    && ShardAccess.cannotFollow(shards, connection.protocolVersion(), previous.version())) {
-                connections.interrupt(connection, ErrorCode.CLOSED_BY_ADMINISTRATOR, ShardAccess.CANNOT_FOLLOW);
-            } else if (access.isRouting()) {
+            if (access.isRouting()) {
                 if (shards.arriving() != null) {
                     // A repeat of an undecided duplicate id must wait, which an unconfirmed send cannot.
                     requireConfirmations(connection);
                 }
                 connection.write(socket -> frames.shardMapChanged(socket, shards.shard(), shards.durableMap()));
             } else if (connection.revokeConsumers(queue -> !access.mayConsume(queue))) {
-                // Older clients reconnect after this code, and are then told why their consumer is rejected.
+                // The client reconnects after this code, and is then told why its consumer is rejected.
                 connections.interrupt(
                         connection, ErrorCode.DESTINATION_DELETED, "a destination has moved to another shard");
             } else {
@@ -101,7 +94,7 @@ public final class ShardConnections {
     public static boolean mayRelay(BrokerConnection client, MessageQueue queue) {
         ConnectionAuthorizer authorizer = client.authorizer();
         return client.isUp()
-                && authorizer.shards().isCurrentRouter()
+                && authorizer.shards().isRouting()
                 && (authorizer.has(Permission.RECEIVE, ConnectionAuthorizer.scopeOf(queue))
                         || authorizer.has(Permission.ADMINISTER, PermissionScope.BROKER));
     }

@@ -83,7 +83,6 @@ public final class XaRequestExecutor {
             BrokerSession session,
             long request,
             XaBranchAssociations.XaStartRequest start) {
-        connection.checkMayResumeWork();
         XaBranchResult result =
                 branches.start(session, start, known -> access.checkJoin(connection, known, start.firstPart() != null));
         XaAssociation association = session.association();
@@ -136,7 +135,6 @@ public final class XaRequestExecutor {
     /** Prepares, commits, rolls back or forgets a branch, and responds once the outcome is durable. */
     public void complete(
             BrokerConnection connection, BrokerSession session, long request, XaCompleteRequest requested) {
-        connection.checkMayResumeWork();
         complete(connection, session, request, requested, loop.nanoTime());
     }
 

@@ -67,7 +67,7 @@ final class WireApplication {
                 id,
                 login(setup, client),
                 clientId,
-                compression(setup, client),
+                compression(setup),
                 setup.isGateway(client),
                 this::onFrame);
         for (ModelSessionId.Mode mode : ModelSessionId.Mode.values()) {
@@ -84,11 +84,11 @@ final class WireApplication {
         return setup.has(ModelTestFeature.CHECKED_TRANSACTIONS) ? Login.CHECKING_APPLICATION : Login.APPLICATION;
     }
 
-    private static WireConnection.Compression compression(BrokerSetup setup, int client) {
+    private static WireConnection.Compression compression(BrokerSetup setup) {
         if (!setup.isCompressing()) {
             return WireConnection.Compression.RECEIVES;
         }
-        return client == 1 ? WireConnection.Compression.UNSUPPORTED : WireConnection.Compression.SENDS_AND_RECEIVES;
+        return WireConnection.Compression.SENDS_AND_RECEIVES;
     }
 
     WireSession session(ModelSessionId.Mode mode) {

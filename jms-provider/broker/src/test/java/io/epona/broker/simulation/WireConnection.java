@@ -56,8 +56,6 @@ final class WireConnection {
 
     /** A client's support for compression. */
     enum Compression {
-        /** It speaks the last protocol version without compression. */
-        UNSUPPORTED,
         RECEIVES,
         SENDS_AND_RECEIVES
     }
@@ -124,7 +122,7 @@ final class WireConnection {
         write(new HelloEncoder()
                 .wrapAndApplyHeader(buffer, 0, HEADER)
                 .magic(Protocol.MAGIC)
-                .protocolVersion(protocolVersion())
+                .protocolVersion(Protocol.VERSION)
                 .resumed(flag(isResumed))
                 .connectionIdHigh(id)
                 .connectionIdLow(id)
@@ -155,10 +153,6 @@ final class WireConnection {
         }
     }
 
-    int protocolVersion() {
-        return compression == Compression.UNSUPPORTED ? Protocol.COMPRESSION_VERSION - 1 : Protocol.VERSION;
-    }
-
     /** The form in which this client sends a plain message. */
     byte[] toSend(byte[] message) {
         return compression == Compression.SENDS_AND_RECEIVES && isCompressionAccepted
@@ -166,12 +160,9 @@ final class WireConnection {
                 : message;
     }
 
-    /** Checks that this client can read a message that it has received. */
+    /** Counts a received message if it is compressed. */
     void checkReceived(byte[] message) {
         if (MessageCompression.isCompressed(WireMessages.wrap(message), 0, message.length)) {
-            if (compression == Compression.UNSUPPORTED) {
-                throw new AssertionError("compressed message for an old client: version=" + protocolVersion());
-            }
             coverage.compressedCount++;
         }
     }
@@ -181,7 +172,7 @@ final class WireConnection {
         write(new AuthenticateEncoder()
                 .wrapAndApplyHeader(buffer, 0, HEADER)
                 .magic(Protocol.MAGIC)
-                .protocolVersion(protocolVersion())
+                .protocolVersion(Protocol.VERSION)
                 .clientFirst(scram.first())
                 .limit());
         Frame challenge = nextOfHandshake();

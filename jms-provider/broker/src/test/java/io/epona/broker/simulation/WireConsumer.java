@@ -1,6 +1,5 @@
 package io.epona.broker.simulation;
 
-import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.CloseConsumerEncoder;
 import io.epona.protocol.wire.HeldMoreEncoder;
 import io.epona.protocol.wire.OpenConsumerEncoder;
@@ -95,7 +94,7 @@ final class WireConsumer {
         frame.flags()
                 .clear()
                 .resumed(isResumed)
-                .batches(wire.protocolVersion() >= Protocol.BATCH_VERSION)
+                .batches(id % 4 != 0)
                 .durable(spec.kind().isDurable())
                 .shared(spec.kind().isShared())
                 .noLocal(spec.isNoLocal());

@@ -161,7 +161,7 @@ final class WireSession {
 
     private void write(byte[] plain, boolean isTransacted, long sequence) {
         byte[] message = wire.toSend(plain);
-        // Older clients send no checksum.
+        // The checksum is optional.
         int checksum = id.client() == 1 ? MessageChecksum.NONE : MessageChecksum.of(message, 0, message.length);
         write(message, isTransacted, sequence, checksum);
     }

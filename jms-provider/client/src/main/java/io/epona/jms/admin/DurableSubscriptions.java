@@ -3,13 +3,11 @@ package io.epona.jms.admin;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.AdminRequest;
 import io.epona.jms.link.AdminRequestSender.BulkStepResult;
-import io.epona.jms.link.MinVersion;
 import io.epona.jms.request.AdminSession;
 import io.epona.jms.request.ShardFanOut;
 import io.epona.jms.request.SubscriptionRequests;
 import io.epona.jms.shard.SlowChangeCheck;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.SubscriptionRow;
 import io.epona.protocol.shard.ShardSets;
@@ -93,7 +91,6 @@ public final class DurableSubscriptions {
      *     that fails
      */
     public Enumeration<Message> browse(String clientId, String name, String selector) throws JMSException {
-        shards.entry().require(MinVersion.of(Protocol.SUBSCRIPTION_ADMIN_VERSION));
         return shards.browse(null, shard -> shard.session().browsing().subscriptionSnapshot(clientId, name, selector));
     }
 
@@ -160,7 +157,6 @@ public final class DurableSubscriptions {
         StartPosition start = StartPosition.parse(point);
         AdminRequest<Void> unresolved = SubscriptionRequests.seek(clientId, name, topic, start);
         shards.run(unresolved.routing(), shard -> {
-            shard.require(unresolved.minVersion());
             long position = shard.session().administration().position(DestinationKind.TOPIC, "", start);
             return shard.call(SubscriptionRequests.seek(clientId, name, topic, new StartPosition(position, null)));
         });

@@ -5,7 +5,6 @@ import io.epona.jms.link.AdminRequest;
 import io.epona.jms.link.AdminRequestSender;
 import io.epona.jms.link.AdminRequestSender.QueueCursor;
 import io.epona.jms.link.Credentials;
-import io.epona.jms.link.MinVersion;
 import io.epona.jms.link.ShardRouting;
 import io.epona.jms.request.AdminSession;
 import io.epona.jms.request.BrokerRequests;
@@ -15,7 +14,6 @@ import io.epona.jms.request.ShardFanOut;
 import io.epona.jms.request.SubscriptionRequests;
 import io.epona.jms.shard.SlowChangeCheck;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.report.ConsumerRow;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.wire.DestinationKind;
@@ -69,6 +67,7 @@ public final class EponaAdmin implements AutoCloseable {
         return new EponaAdmin(ShardFanOut.connect(uri, Credentials.of(userName, password)));
     }
 
+    /** For tests, which send single requests. */
     ShardFanOut fanOut() {
         return shards;
     }
@@ -449,11 +448,7 @@ public final class EponaAdmin implements AutoCloseable {
     public NamedReplay namedReplay(String name, Replay replay) throws JMSException {
         AdminRequest<?> request = MessageRequests.replay(replay, "", QueueCursor.START, false);
         AdminSession shard = shards.select(request.routing()).get(0);
-        shard.require(request.minVersion());
-        Objects.requireNonNull(name, "name");
-        boolean keepsNames = MinVersion.of(Protocol.REPLAY_NAME_VERSION)
-                .isMetBy(shard.session().protocolVersion());
-        return new NamedReplay(shard, keepsNames ? name : "", replay);
+        return new NamedReplay(shard, Objects.requireNonNull(name, "name"), replay);
     }
 
     /**
@@ -473,7 +468,6 @@ public final class EponaAdmin implements AutoCloseable {
 
     /** Gives access to the delayed messages of a queue, to list, reschedule or cancel them. */
     public DelayedMessages delayed(String queue) throws JMSException {
-        shards.entry().require(MinVersion.of(Protocol.START_POSITION_VERSION));
         return new DelayedMessages(shards, listings, queue);
     }
 

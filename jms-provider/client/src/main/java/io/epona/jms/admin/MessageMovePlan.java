@@ -2,14 +2,12 @@ package io.epona.jms.admin;
 
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.AdminRequestSender.ListingRow;
-import io.epona.jms.link.ClientSession;
 import io.epona.jms.placement.ShardHandover;
 import io.epona.jms.request.AdminSession;
 import io.epona.jms.request.BulkRequest;
 import io.epona.jms.request.DestinationRequests;
 import io.epona.jms.request.ShardFanOut;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.report.DestinationRow;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.shard.ShardSets;
@@ -51,17 +49,17 @@ final class MessageMovePlan implements BulkOperations.Plan {
             listings.forEach(ReportType.DESTINATIONS, "queue://" + target.destination(), rows::add);
         }
         boolean isEverywhere = rows.stream().anyMatch(DestinationRow::isDeadLetterQueue);
-        int owners = isEverywhere ? shards.map().shards() : shards.shardsOf(target.destination(), target.isQueue());
+        int owners = shards.shardsOf(target.destination(), target.isQueue());
         List<AdminSession> sources = new ArrayList<>();
         for (AdminSession shard : all) {
             if (hasMessages(shard)) {
                 sources.add(shard);
             }
         }
-        if (isEverywhere
-                || rows.isEmpty() && sources.isEmpty()
-                || all.stream().anyMatch(each -> each.session().protocolVersion() < Protocol.ACROSS_SHARDS_VERSION)) {
-            prepareWithinShards(sources, owners);
+        if (isEverywhere || rows.isEmpty() && sources.isEmpty()) {
+            for (AdminSession source : sources) {
+                createTarget(source);
+            }
             return withinShards;
         }
         isCarrier = shards.entry().rows(ReportType.OWN_PERMISSIONS, "").stream()
@@ -90,25 +88,6 @@ final class MessageMovePlan implements BulkOperations.Plan {
         shard.list(DestinationRequests.list(DestinationKind.QUEUE, queue), rows::add);
         return rows.stream()
                 .anyMatch(row -> row.name().equals(queue) && row.counts().messages() > 0);
-    }
-
-    /** Messages stay on their shard, so the target must belong on each one that has any that match. */
-    private void prepareWithinShards(List<AdminSession> sources, int owners) throws JMSException {
-        for (AdminSession shard : sources) {
-            if (ShardSets.contains(owners, shard.shard())) {
-                createTarget(shard);
-            } else if (selector.isEmpty() || hasMatch(shard.session())) {
-                throw JmsExceptionFactory.of(
-                        ErrorCode.NOT_SUPPORTED,
-                        "messages cannot move to another shard until all shards are upgraded: queue=" + queue
-                                + " shard=" + shard.shard() + " target=" + target.destination());
-            }
-        }
-    }
-
-    /** A dead-letter queue may serve queues on several shards, whose letters are returned by selector. */
-    private boolean hasMatch(ClientSession shard) throws JMSException {
-        return shard.browsing().next(shard.browsing().snapshot(queue, selector)) != null;
     }
 
     @Override

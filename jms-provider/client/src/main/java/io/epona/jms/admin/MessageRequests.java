@@ -5,7 +5,6 @@ import static io.epona.jms.link.AdminRequest.flag;
 import io.epona.jms.link.AdminRequest;
 import io.epona.jms.link.AdminRequestSender.BulkStepResult;
 import io.epona.jms.link.AdminRequestSender.QueueCursor;
-import io.epona.jms.link.MinVersion;
 import io.epona.jms.link.ShardRouting;
 import io.epona.jms.request.BulkRequest;
 import io.epona.protocol.Protocol;
@@ -26,7 +25,6 @@ final class MessageRequests {
      */
     static BulkRequest purge(String queue, String selector, boolean isForced) {
         return (cursor, count) -> new AdminRequest<>(
-                MinVersion.ANY,
                 ShardRouting.WHERE_PRESENT,
                 BulkStepResult.class,
                 "purge queue=" + queue,
@@ -49,12 +47,10 @@ final class MessageRequests {
         return move(queue, target, selector, MoveMessagesEncoder.targetShardNullValue());
     }
 
-    /** Moves the messages that belong on one shard of the target. An older broker would ignore the shard. */
+    /** Moves the messages that belong on one shard of the target. */
     static BulkRequest move(String queue, MoveTarget target, String selector, int targetShard) {
-        boolean namesShard = targetShard != MoveMessagesEncoder.targetShardNullValue();
-        MinVersion ofQueue = namesShard ? MinVersion.of(Protocol.ACROSS_SHARDS_VERSION) : MinVersion.ANY;
         return (cursor, count) -> new AdminRequest<>(
-                target.isQueue() ? ofQueue : MinVersion.of(Protocol.MOVE_TO_SUBSCRIPTION_VERSION),
+                target.isQueue() ? Protocol.MIN_VERSION : Protocol.MOVE_TO_SUBSCRIPTION_VERSION,
                 ShardRouting.WHERE_PRESENT,
                 BulkStepResult.class,
                 "move queue=" + queue + " target=" + target.destination(),
@@ -78,7 +74,6 @@ final class MessageRequests {
     /** @param dueMs the new delivery time; 0 delivers at once, a negative value removes the messages */
     static BulkRequest reschedule(String queue, String selector, long dueMs) {
         return (cursor, count) -> new AdminRequest<>(
-                MinVersion.of(Protocol.START_POSITION_VERSION),
                 ShardRouting.WHERE_PRESENT,
                 BulkStepResult.class,
                 "reschedule queue=" + queue,
@@ -106,7 +101,6 @@ final class MessageRequests {
     static AdminRequest<BulkStepResult> replay(
             Replay replay, String name, QueueCursor cursor, boolean isToBeForgotten) {
         return new AdminRequest<>(
-                MinVersion.of(10),
                 ShardRouting.unpartitioned(replay.source(), replay.isOfQueue(), "replay"),
                 BulkStepResult.class,
                 (isToBeForgotten ? "forget " : "") + "replay source=" + replay.source() + " target=" + replay.target(),

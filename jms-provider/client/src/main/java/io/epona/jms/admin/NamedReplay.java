@@ -9,8 +9,7 @@ import java.util.function.LongConsumer;
 
 /**
  * A replay that the broker remembers by name until it is finished, or has been idle for the time given at {@link
- * EponaAdmin#continueReplay}. Brokers before wire protocol version 12 do not store names. Thread-safe, like {@link
- * EponaAdmin}.
+ * EponaAdmin#continueReplay}. Thread-safe, like {@link EponaAdmin}.
  */
 public final class NamedReplay {
     private final AdminSession shard;

@@ -99,9 +99,7 @@ public final class Shards {
                     return snapshot.run(shard);
                 });
             } catch (JMSException e) {
-                // Older shards do not have that report.
-                if (!ErrorCode.NO_SUCH_DESTINATION.label().equals(e.getErrorCode())
-                        && !ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())) {
+                if (!ErrorCode.NO_SUCH_DESTINATION.label().equals(e.getErrorCode())) {
                     throw e;
                 }
             }
@@ -198,8 +196,7 @@ public final class Shards {
     /**
      * Cancels the move in progress, so that its destinations are on the shards that had them. A move that is already
      * assigned is first finished and then reversed, which keeps each group in order. It also ends a {@link #drain}. If
-     * this call fails, the supervisor of shard 0 goes on, and so does a second call. Only a shard 0 of an older build
-     * needs {@link #resume} instead, as the error says.
+     * this call fails, the supervisor of shard 0 goes on, and so does a second call.
      *
      * @return the rule of the move's destinations, with the shards that have them now; for a drain without a move in
      *     progress, one with empty destinations and the shard that stays

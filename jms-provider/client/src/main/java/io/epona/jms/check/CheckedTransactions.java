@@ -12,7 +12,6 @@ import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.TransactionStatusCheckProtocol;
 import io.epona.protocol.wire.BranchVerb;
 import jakarta.jms.JMSException;
@@ -69,13 +68,6 @@ public final class CheckedTransactions implements AutoCloseable {
         try {
             link.handshake("");
             ShardedSession session = link.openSession(false);
-            int version = session.shards().first().protocolVersion();
-            // Shard 0 may be unreachable, but no broker with shards is too old.
-            if (link.map() == null && version < Protocol.START_POSITION_VERSION) {
-                throw JmsExceptionFactory.of(
-                        ErrorCode.NOT_SUPPORTED,
-                        "broker is too old for checked transactions: protocolVersion=" + version);
-            }
             connection = new EponaXAConnectionFactory(settings.uri(), settings.userName(), settings.password())
                     .createXAConnection();
             CheckedTransactions opened = new CheckedTransactions(settings, link, session.branches(), connection);

@@ -1,5 +1,6 @@
 package io.epona.jms.link;
 
+import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.MessageHeaderEncoder;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,12 +14,13 @@ import org.agrona.MutableDirectBuffer;
  *
  * <p>Every request is resent if its response is lost with a connection, so the broker must tolerate its repetition.
  *
+ * @param minVersion the first version of the wire protocol that has the request
  * @param response the type of the decoded response; {@link Void} if it has no data
  * @param description describes the request in errors
  * @param texts all variable-length fields of the request
  */
 public record AdminRequest<R>(
-        MinVersion minVersion,
+        int minVersion,
         ShardRouting routing,
         Class<R> response,
         String description,
@@ -28,6 +30,12 @@ public record AdminRequest<R>(
     public interface Encoding {
         /** @return the length without the SBE header */
         int encode(int request, MutableDirectBuffer buffer, int offset, MessageHeaderEncoder header);
+    }
+
+    /** A request that every supported broker has. */
+    public AdminRequest(
+            ShardRouting routing, Class<R> response, String description, List<String> texts, Encoding encoding) {
+        this(Protocol.MIN_VERSION, routing, response, description, texts, encoding);
     }
 
     /** Encodes a boolean field. */

@@ -40,8 +40,6 @@ public final class AdminRequestSender {
     private static final int FIXED_LENGTH = 64;
 
     private static final int QUOTED_LENGTH = 100;
-    private static final MinVersion START_POSITIONS = new MinVersion(
-            Protocol.START_POSITION_VERSION, "broker is too old for subscriptions with a start position");
 
     private static final ErrorCodeAndText NOT_REPEATED =
             new ErrorCodeAndText(ErrorCode.ILLEGAL_STATE, "request may have taken effect before a reconnect");
@@ -105,7 +103,7 @@ public final class AdminRequestSender {
      * Returns the source with its start position resolved to a message number. Blocks while the broker searches its
      * log.
      *
-     * @throws JMSException if the broker no longer has the message, or is too old
+     * @throws JMSException if the broker no longer has the message
      */
     public ConsumerDestinationSpec resolveStartPosition(ConsumerDestinationSpec spec) throws JMSException {
         StartPosition startPosition = spec.options().startPosition();
@@ -119,7 +117,6 @@ public final class AdminRequestSender {
      * Returns the number of the message after which a subscription starts. Blocks like {@link #resolveStartPosition}.
      */
     public long position(DestinationKind kind, String destination, StartPosition startPosition) throws JMSException {
-        START_POSITIONS.require(transport.protocolVersion());
         if (startPosition.messageId() == null) {
             return startPosition.position();
         }
@@ -232,7 +229,6 @@ public final class AdminRequestSender {
     }
 
     private <R> R call(AdminRequest<R> request, Mode mode, OptionalLong link) throws JMSException {
-        MinVersion version = request.minVersion();
         int length = measure(request);
         AdminRequest.Encoding encoding = request.encoding();
         IntFunction<OutgoingFrame> frame = number -> new OutgoingFrame(
@@ -240,14 +236,17 @@ public final class AdminRequestSender {
                 (buffer, offset, header) -> Protocol.HEADER_LENGTH + encoding.encode(number, buffer, offset, header));
         lock.lock();
         try {
-            version.require(transport.protocolVersion());
+            ErrorCodeAndText refusal = refusalOf(request, false);
+            if (refusal != null) {
+                throw refusal.toException();
+            }
             if (link.isPresent() && link.getAsLong() != requests.replayCount()) {
                 return null;
             }
             RequestsAwaitingResponse.Request sent = requests.beginAwaited(frame);
             sent.checkBeforeReplay(() -> mode == Mode.AT_MOST_ONCE && (sent.isInDoubt() || link.isPresent())
                     ? NOT_REPEATED
-                    : version.refusalOfReplay(transport.protocolVersion(), sent.isInDoubt()));
+                    : refusalOf(request, sent.isInDoubt()));
             if (mode == Mode.OPTIONAL) {
                 requests.awaitIfReachable(sent, request.description());
             } else {
@@ -261,6 +260,24 @@ public final class AdminRequestSender {
         } finally {
             lock.unlock();
         }
+    }
+
+    /**
+     * Why the broker cannot be sent a request; null if it can, or was never reached. A reconnect may lead to an older
+     * node.
+     *
+     * @param isInDoubt whether the former broker may have executed it
+     */
+    private ErrorCodeAndText refusalOf(AdminRequest<?> request, boolean isInDoubt) {
+        int version = transport.protocolVersion();
+        if (version == 0 || version >= request.minVersion()) {
+            return null;
+        }
+        return new ErrorCodeAndText(
+                ErrorCode.NOT_SUPPORTED,
+                (isInDoubt ? "request may have taken effect before a reconnect, and now the " : "")
+                        + "broker is too old for this operation: protocolVersion=" + version + " wanted="
+                        + request.minVersion());
     }
 
     // Called by the event loop; these methods take the lock
@@ -293,9 +310,9 @@ public final class AdminRequestSender {
 
     void onHandled(MessagesHandledDecoder frame) {
         QueueCursor cursor = new QueueCursor(frame.lastMessage(), frame.priority(), frame.afterMessage());
-        // Older brokers do not send this field.
-        long passedOver = Math.max(0, frame.passedOver());
-        onResponse((int) frame.request(), new BulkStepResult(frame.count(), passedOver, cursor, frame.complete() != 0));
+        onResponse(
+                (int) frame.request(),
+                new BulkStepResult(frame.count(), frame.passedOver(), cursor, frame.complete() != 0));
     }
 
     void onResponse(int request, Object response) {

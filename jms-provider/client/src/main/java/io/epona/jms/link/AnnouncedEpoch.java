@@ -1,6 +1,5 @@
 package io.epona.jms.link;
 
-import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.WelcomeDecoder;
 
 /**
@@ -12,9 +11,7 @@ record AnnouncedEpoch(long deploymentId, long number, long forcedMs) {
     private static final AnnouncedEpoch NONE = new AnnouncedEpoch(0, 0, 0);
 
     static AnnouncedEpoch of(WelcomeDecoder welcome) {
-        return welcome.protocolVersion() < Protocol.SITE_EPOCH_VERSION
-                ? NONE
-                : new AnnouncedEpoch(welcome.deploymentId(), welcome.siteEpoch(), welcome.forcedPromotionMs());
+        return new AnnouncedEpoch(welcome.deploymentId(), welcome.siteEpoch(), welcome.forcedPromotionMs());
     }
 
     /**

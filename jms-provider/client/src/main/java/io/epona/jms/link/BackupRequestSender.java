@@ -2,7 +2,6 @@ package io.epona.jms.link;
 
 import io.epona.jms.xa.XaBranchInfo;
 import io.epona.protocol.BranchXid;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.backup.BackupChunk;
 import io.epona.protocol.backup.BackupRange;
 import io.epona.protocol.backup.BackupSnapshot;
@@ -18,22 +17,18 @@ import java.util.Optional;
  */
 public final class BackupRequestSender {
 
-    private final ResumableConnection connection;
     private final ClientSession session;
     private final AdminRequestSender requests;
 
     /** Opens a session, which ends with the connection. */
     public BackupRequestSender(ResumableConnection connection) throws JMSException {
-        this.connection = connection;
         this.session = connection.openSession(false);
         this.requests = session.administration();
     }
 
-    /** The broker's row of the report {@code shard}; empty if it is too old to be one. */
+    /** The broker's row of the report {@code shard}. */
     public Optional<ShardRow> shardReport() throws JMSException {
-        return connection.protocolVersion() < Protocol.SHARD_VERSION
-                ? Optional.empty()
-                : requests.firstRow(ReportType.SHARD, "");
+        return requests.firstRow(ReportType.SHARD, "");
     }
 
     /** The XA branches that are not completed, not even by an operator. */
@@ -69,11 +64,8 @@ public final class BackupRequestSender {
         requests.call(BackupRequests.end(snapshot));
     }
 
-    /** Reports the snapshot time of a backup that is verified and durable. An older broker is not told. */
+    /** Reports the snapshot time of a backup that is verified and durable. */
     public void complete(long timeMs) throws JMSException {
-        AdminRequest<Void> request = BackupRequests.complete(timeMs);
-        if (request.minVersion().isMetBy(connection.protocolVersion())) {
-            requests.call(request);
-        }
+        requests.call(BackupRequests.complete(timeMs));
     }
 }

@@ -2,7 +2,6 @@ package io.epona.jms.link;
 
 import static io.epona.jms.link.AdminRequest.flag;
 
-import io.epona.protocol.Protocol;
 import io.epona.protocol.backup.BackupChunk;
 import io.epona.protocol.backup.BackupRange;
 import io.epona.protocol.backup.BackupSnapshot;
@@ -23,9 +22,6 @@ public final class BackupRequests {
 
     public static AdminRequest<BackupSnapshot> begin(boolean isHeld) {
         return new AdminRequest<>(
-                new MinVersion(
-                        15,
-                        "broker is too old for an online backup; upgrade it, or stop it and copy its data directory"),
                 ShardRouting.ADDRESSED,
                 BackupSnapshot.class,
                 "begin backup",
@@ -39,7 +35,6 @@ public final class BackupRequests {
 
     public static AdminRequest<Void> endHold(long snapshot) {
         return new AdminRequest<>(
-                MinVersion.of(Protocol.SHARD_VERSION),
                 ShardRouting.ADDRESSED,
                 Void.class,
                 "end backup hold",
@@ -55,7 +50,6 @@ public final class BackupRequests {
     public static AdminRequest<CutProgress> takeCut(CutStep step, long token, ShardCut cut) {
         String text = cut.toString();
         return new AdminRequest<>(
-                MinVersion.of(27),
                 ShardRouting.ADDRESSED,
                 CutProgress.class,
                 "take cut step=" + step,
@@ -71,7 +65,6 @@ public final class BackupRequests {
 
     public static AdminRequest<BackupChunk> read(BackupRange range) {
         return new AdminRequest<>(
-                MinVersion.of(15),
                 ShardRouting.ADDRESSED,
                 BackupChunk.class,
                 "read backup position=" + range.position(),
@@ -84,7 +77,6 @@ public final class BackupRequests {
 
     public static AdminRequest<Void> end(long snapshot) {
         return new AdminRequest<>(
-                MinVersion.of(15),
                 ShardRouting.ADDRESSED,
                 Void.class,
                 "end backup",
@@ -98,7 +90,6 @@ public final class BackupRequests {
 
     public static AdminRequest<Void> complete(long timeMs) {
         return new AdminRequest<>(
-                MinVersion.of(16),
                 ShardRouting.ADDRESSED,
                 Void.class,
                 "complete backup",

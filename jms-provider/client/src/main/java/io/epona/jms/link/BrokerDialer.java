@@ -215,8 +215,7 @@ final class BrokerDialer {
     void onWelcomed(WelcomeDecoder welcome, FrameLink link, Consumer<Leader> onSuccessor) {
         onSucceeded();
         triedLeaders.clear();
-        boolean isLeader = welcome.protocolVersion() >= Protocol.LEADERSHIP_VERSION && welcome.clusterId() != 0;
-        if (isLeader && brokerAddressRotation.areSeveral()) {
+        if (welcome.clusterId() != 0 && brokerAddressRotation.areSeveral()) {
             Leader current = new Leader(host, socketKey.address(), welcome.clusterId(), welcome.term());
             Consumer<Leader> onFound = this::remember;
             lease.leaders().put(uri.hosts(), current);

@@ -25,26 +25,26 @@ record BrokerProfile(
             ErrorCode.WRONG_SHARD, "broker was a shard and has lost its data, restore it or run epona shards replace");
 
     static BrokerProfile of(WelcomeDecoder welcome) {
-        int messageLimit = welcome.protocolVersion() >= Protocol.MESSAGE_LIMIT_VERSION
-                ? (int) Math.min(Protocol.HIGHEST_MESSAGE_LIMIT, welcome.maxMessageLength())
-                : Protocol.MAX_MESSAGE_LENGTH;
         return new BrokerProfile(
                 welcome.brokerIncarnation(),
                 welcome.protocolVersion(),
                 welcome.checksSends() == 1,
                 welcome.verifiesSender() == 1,
-                welcome.protocolVersion() < Protocol.EARLY_REQUEST_VERSION || welcome.countsUsage() == 1,
-                messageLimit);
+                welcome.countsUsage() == 1,
+                (int) Math.min(Protocol.HIGHEST_MESSAGE_LIMIT, welcome.maxMessageLength()));
     }
 
     /** Returns why the client cannot use this broker; null if it can. */
-    static ErrorCodeAndText mismatchOf(WelcomeDecoder welcome, boolean hasShardMap, boolean expectsShard) {
-        int minVersion = hasShardMap ? Protocol.SHARD_VERSION : Protocol.MIN_VERSION;
-        if (welcome.protocolVersion() < minVersion || welcome.protocolVersion() > Protocol.VERSION) {
+    static ErrorCodeAndText mismatchOf(WelcomeDecoder welcome, boolean expectsShard) {
+        int version = welcome.protocolVersion();
+        if (version < Protocol.MIN_VERSION || version > Protocol.VERSION) {
+            String problem = version < Protocol.MIN_VERSION
+                    ? "broker is too old for this client, upgrade the broker"
+                    : "broker is too new for this client, upgrade the client library";
             return new ErrorCodeAndText(
                     ErrorCode.UNSUPPORTED_VERSION,
-                    "unsupported broker protocol version: version=" + welcome.protocolVersion() + " known=" + minVersion
-                            + "-" + Protocol.VERSION);
+                    problem + ": protocolVersion=" + version + " supported=" + Protocol.MIN_VERSION + "-"
+                            + Protocol.VERSION);
         }
         return expectsShard && welcome.sharded() != 1 ? NO_LONGER_A_SHARD : null;
     }

@@ -9,7 +9,6 @@ import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ConnectionEnding;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.loop.FailureScope;
@@ -240,7 +239,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         if (from != reader) {
             return;
         }
-        ErrorCodeAndText mismatch = BrokerProfile.mismatchOf(welcome, shards.map() != null, expectsShard);
+        ErrorCodeAndText mismatch = BrokerProfile.mismatchOf(welcome, expectsShard);
         if (mismatch != null) {
             from.end(mismatch);
             return;
@@ -263,17 +262,13 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         boolean isSameIncarnation = welcome.brokerIncarnation() == broker.incarnation();
         broker = BrokerProfile.of(welcome);
         permits.onWelcome(welcome);
-        int version = broker.protocolVersion();
         dialer.share(from.link());
         from.link().setMaxFrameLength((int) Math.min(Integer.MAX_VALUE, welcome.maxFrameLength()));
-        if (version >= Protocol.FRAGMENT_VERSION) {
-            from.link().enableFragments(new FrameSessions(routingTable::sessionOf));
-        }
-        writer.forward(version >= Protocol.SITE_EPOCH_VERSION ? cutTokens : null);
-        writer.attach(from.link(), version, welcome.acceptsCompression() == 1, broker.messageLimit());
+        from.link().enableFragments(new FrameSessions(routingTable::sessionOf));
+        writer.forward(cutTokens);
+        writer.attach(from.link(), broker.protocolVersion(), welcome.acceptsCompression() == 1, broker.messageLimit());
         long absentMs = heartbeats.absentMs();
-        boolean answersProbes = version >= Protocol.PROMPT_HEARTBEAT_VERSION && uri.vmName() == null;
-        heartbeats.start(from, Math.max(1, welcome.heartbeatMs()), answersProbes);
+        heartbeats.start(from, Math.max(1, welcome.heartbeatMs()), uri.vmName() == null);
         if (state == ConnectionState.GREETING) {
             moveTo(ConnectionState.LIVE);
             // A shard sends its map next, and that completes the handshake.

@@ -2,7 +2,6 @@ package io.epona.jms.link;
 
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.OutgoingFrame;
-import io.epona.protocol.ConnectionEnding;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.loop.FailureScope;
@@ -68,8 +67,6 @@ final class FrameReader implements FrameListener, FragmentedFrame.Listener {
 
     private boolean hasSentHello;
     private boolean isWelcomed;
-    /** The negotiated protocol version; 0 before the welcome. */
-    private int brokerVersion;
 
     private boolean hasReassembled;
     private boolean isEnded;
@@ -145,16 +142,10 @@ final class FrameReader implements FrameListener, FragmentedFrame.Listener {
         end(failure);
     }
 
-    /**
-     * Closes the link, and sends the reason to a broker that will not take it for a graceful close. Before the hello,
-     * that frame would be a protocol violation.
-     */
+    /** Closes the link, and sends the reason to the broker. Before the hello, that would be a protocol violation. */
     void end(ErrorCodeAndText failure) {
         reason = failure;
-        boolean isUnderstood = brokerVersion >= Protocol.RESUMABLE_DISCONNECT_VERSION
-                || failure.code() == ErrorCode.DAMAGED_IN_TRANSIT
-                || ConnectionEnding.of(failure.code()) != ConnectionEnding.RESUMABLE;
-        if (hasSentHello && isUnderstood) {
+        if (hasSentHello) {
             writeNow(ConnectionFrameEncoder.disconnect(failure.code(), failure.text()));
         }
         close();
@@ -219,9 +210,7 @@ final class FrameReader implements FrameListener, FragmentedFrame.Listener {
         switch (header.templateId()) {
             case WelcomeDecoder.TEMPLATE_ID -> {
                 isWelcomed = true;
-                WelcomeDecoder welcome = new WelcomeDecoder().wrapAndApplyHeader(buffer, offset, header);
-                brokerVersion = welcome.protocolVersion();
-                owner.onWelcome(this, welcome);
+                owner.onWelcome(this, new WelcomeDecoder().wrapAndApplyHeader(buffer, offset, header));
             }
             case DisconnectDecoder.TEMPLATE_ID ->
                 onDisconnect(new DisconnectDecoder().wrapAndApplyHeader(buffer, offset, header));

@@ -20,7 +20,7 @@ final class LeaderQuery implements FrameListener {
     private boolean isEnded;
 
     /**
-     * @param onEnded is called once; without a leader if the broker is of no cluster, or too old, or has not responded
+     * @param onEnded is called once; without a leader if the broker is of no cluster, or has not responded
      */
     LeaderQuery(FrameLink link, Host host, InetSocketAddress address, Consumer<Optional<Leader>> onEnded) {
         this.link = link;

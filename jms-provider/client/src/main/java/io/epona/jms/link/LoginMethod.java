@@ -84,9 +84,6 @@ final class LoginMethod {
     }
 
     private String adviceFor(ErrorCode code) {
-        if (code == ErrorCode.MALFORMED_FRAME && mechanism() != LoginMechanism.SCRAM) {
-            return "; the broker may be too old for directory logins";
-        }
         return code == ErrorCode.AUTHENTICATION_FAILED ? "; check the credentials" : "";
     }
 }

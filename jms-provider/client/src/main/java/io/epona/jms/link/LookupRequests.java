@@ -2,7 +2,6 @@ package io.epona.jms.link;
 
 import io.epona.jms.link.AdminRequestSender.BulkStepResult;
 import io.epona.jms.link.AdminRequestSender.ReportPage;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.InspectEncoder;
 import io.epona.protocol.wire.LocateMessageEncoder;
@@ -15,7 +14,6 @@ public final class LookupRequests {
     /** The page of a report that follows a cursor. The shards to ask depend on the report. */
     public static AdminRequest<ReportPage> inspect(String report, String about, long after, int maxRows) {
         return new AdminRequest<>(
-                MinVersion.of(Protocol.REPORT_VERSION),
                 ShardRouting.ADDRESSED,
                 ReportPage.class,
                 "report name=" + report,
@@ -34,7 +32,6 @@ public final class LookupRequests {
     public static AdminRequest<BulkStepResult> locate(
             DestinationKind kind, String destination, String messageId, long afterMessage) {
         return new AdminRequest<>(
-                new MinVersion(Protocol.START_POSITION_VERSION, "broker is too old to search for messages"),
                 ShardRouting.ADDRESSED,
                 BulkStepResult.class,
                 "locate messageId=" + messageId,

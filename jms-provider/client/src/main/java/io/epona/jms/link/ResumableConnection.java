@@ -16,7 +16,6 @@ import io.epona.jms.xa.XaSessionTransport;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.loop.EventLoops;
@@ -293,18 +292,14 @@ public final class ResumableConnection implements XaSessionTransport {
         writer.write(new OutgoingFrame(BranchResolution.MAX_LENGTH, resolution::encode));
     }
 
-    /** The same for a shared use, unless the shard is too old for that. */
+    /** The same for a shared use. */
     public void relay(SharedUse use) {
-        if (protocolVersion() >= Protocol.ACROSS_SHARDS_VERSION) {
-            writer.write(new OutgoingFrame(use.maxLength(), use::encode));
-        }
+        writer.write(new OutgoingFrame(use.maxLength(), use::encode));
     }
 
-    /** Passes on another shard's message about a hold, unless the broker is too old for it. */
+    /** Passes on another shard's message about a hold. */
     public void relay(HoldResolution resolution) {
-        if (protocolVersion() >= Protocol.REMAINING_KEYS_VERSION) {
-            writer.write(new OutgoingFrame(resolution.maxLength(), resolution::encode));
-        }
+        writer.write(new OutgoingFrame(resolution.maxLength(), resolution::encode));
     }
 
     /** The last forced promotion of the broker's site; 0 if there was none. The handshake must be complete. */

@@ -1,6 +1,5 @@
 package io.epona.jms.link;
 
-import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.SessionOpenedDecoder;
 import io.epona.protocol.wire.WelcomeDecoder;
 
@@ -13,13 +12,12 @@ final class SessionPermits {
     private long retentionMs;
 
     void onWelcome(WelcomeDecoder welcome) {
-        count = welcome.protocolVersion() >= Protocol.EARLY_REQUEST_VERSION ? welcome.sessionPermits() : 0;
+        count = welcome.sessionPermits();
         retentionMs = welcome.retentionMs();
     }
 
     void onOpened(SessionOpenedDecoder opened) {
-        count +=
-                opened.sessionPermits() == SessionOpenedDecoder.sessionPermitsNullValue() ? 0 : opened.sessionPermits();
+        count += opened.sessionPermits();
     }
 
     /** Opens a new session on the link: early, if there is a permit and the connection is not resuming. */

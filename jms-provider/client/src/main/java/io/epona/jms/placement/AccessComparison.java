@@ -18,20 +18,18 @@ final class AccessComparison {
 
     /**
      * Describes the differing settings and users, as {@code key=value} pairs that each follow a space. It leaves out
-     * what a broker is too old to report, or does not show to this user.
+     * what a broker does not show to this user.
      */
     static String describe(AdminSession joiner, AdminSession member) throws JMSException {
         List<String> own = hashesOf(joiner);
         List<String> others = hashesOf(member);
-        Stream<String> settings = own.stream()
-                .filter(hash -> !others.isEmpty() && !others.contains(hash))
-                .map(hash -> hash.split("=")[0]);
+        Stream<String> settings =
+                own.stream().filter(hash -> !others.contains(hash)).map(hash -> hash.split("=")[0]);
         return list("differentSettings", settings) + describeUsers(joiner, member);
     }
 
     private static List<String> hashesOf(AdminSession broker) throws JMSException {
-        String hashes = broker.rows(ReportType.SHARD, "").get(0).accessHashes();
-        return hashes.isEmpty() ? List.of() : List.of(hashes.split(","));
+        return List.of(broker.rows(ReportType.SHARD, "").get(0).accessHashes().split(","));
     }
 
     private static String describeUsers(AdminSession joiner, AdminSession member) throws JMSException {

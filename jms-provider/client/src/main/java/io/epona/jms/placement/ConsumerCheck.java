@@ -2,8 +2,6 @@ package io.epona.jms.placement;
 
 import io.epona.jms.request.AdminSession;
 import io.epona.jms.request.ShardFanOut;
-import io.epona.protocol.ErrorCode;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.TransactionStatusCheckProtocol;
 import io.epona.protocol.report.ConsumerRow;
 import io.epona.protocol.report.DestinationRow;
@@ -26,8 +24,6 @@ import java.util.stream.Collectors;
  * that can block a move. Methods block.
  */
 final class ConsumerCheck {
-    private static final String NATIVE_PROTOCOL = "epona";
-
     private final ShardFanOut shards;
     private final ShardMap after;
     private final Findings findings;
@@ -65,9 +61,6 @@ final class ConsumerCheck {
 
     /** Warns of a source's consumers that do not acknowledge, since a message in flight cannot be handed over. */
     void checkUnacknowledged(AdminSession source, ShardRule rule) throws JMSException {
-        if (source.session().protocolVersion() < Protocol.MOVE_CHECK_VERSION) {
-            return;
-        }
         for (ConsumerRow consumer : source.rows(ReportType.CONSUMERS, ConsumerRow.NOT_ACKNOWLEDGING)) {
             DestinationName name = DestinationName.parse(consumer.destination());
             if (!name.isTemporary() && rule.concerns(name.name(), name.isQueue())) {
@@ -96,37 +89,14 @@ final class ConsumerCheck {
 
     private static List<ConsumerRow> withoutRouting(AdminSession shard, Predicate<DestinationName> isAffected)
             throws JMSException {
-        boolean isFiltered = shard.session().protocolVersion() >= Protocol.MOVE_CHECK_VERSION;
         List<ConsumerRow> found = new ArrayList<>();
-        for (ConsumerRow consumer : shard.rows(ReportType.CONSUMERS, isFiltered ? ConsumerRow.WITHOUT_ROUTING : "")) {
+        for (ConsumerRow consumer : shard.rows(ReportType.CONSUMERS, ConsumerRow.WITHOUT_ROUTING)) {
             DestinationName name = DestinationName.parse(consumer.destination());
-            if (!consumer.isClosed()
-                    && !name.isTemporary()
-                    && isAffected.test(name)
-                    && (isFiltered || isGatewayOrOld(shard, consumer))) {
+            if (!consumer.isClosed() && !name.isTemporary() && isAffected.test(name)) {
                 found.add(consumer);
             }
         }
         return found;
-    }
-
-    /**
-     * Whether a consumer uses AMQP, STOMP or a client from before shards. This is the fallback for an older shard,
-     * which does not report whether a client routes.
-     */
-    private static boolean isGatewayOrOld(AdminSession shard, ConsumerRow consumer) throws JMSException {
-        if (!consumer.protocol().isEmpty() && !consumer.protocol().equals(NATIVE_PROTOCOL)) {
-            return true;
-        }
-        try {
-            return shard.rows(ReportType.CONNECTION, consumer.connection()).stream()
-                    .anyMatch(row -> row.protocolVersion() < Protocol.SHARD_VERSION);
-        } catch (JMSException e) {
-            if (ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())) {
-                return false;
-            }
-            throw e;
-        }
     }
 
     private static String describe(ConsumerRow consumer, AdminSession shard) {

@@ -218,8 +218,7 @@ final class DefinitionRepairer {
     private void replace(ShardDefinitionRow row, int shard, boolean isUnconfirmed) throws JMSException {
         long useStamp = definitions.get(shard).useStamp(row.key());
         if (useStamp == 0) {
-            throw JmsExceptionFactory.of(
-                    ErrorCode.SUBSCRIPTION_IN_USE, "it has a consumer, or the shard is too old: shard=" + shard);
+            throw JmsExceptionFactory.of(ErrorCode.SUBSCRIPTION_IN_USE, "it has a consumer: shard=" + shard);
         }
         shards.on(shard).call(SubscriptionRequests.replace(row, useStamp, isUnconfirmed));
         LOG.warn(

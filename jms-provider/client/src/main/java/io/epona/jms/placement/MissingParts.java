@@ -3,7 +3,6 @@ package io.epona.jms.placement;
 import io.epona.jms.request.AdminSession;
 import io.epona.jms.request.DestinationRequests;
 import io.epona.jms.request.ShardFanOut;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.ShardDefinitionRow;
 import io.epona.protocol.shard.DefinitionKey;
@@ -26,7 +25,8 @@ final class MissingParts {
     static Map<DefinitionKey, Integer> find(ShardFanOut shards, ShardMap map) throws JMSException {
         Map<DefinitionKey, Integer> missing = new LinkedHashMap<>();
         for (AdminSession shard : shards.all()) {
-            for (ShardDefinitionRow row : restrictedParts(shard)) {
+            for (ShardDefinitionRow row :
+                    shard.rows(ReportType.SHARD_DEFINITIONS, ShardDefinitionRow.RESTRICTED_PARTS)) {
                 missing.put(row.key(), map.shardsOf(row.name(), row.key().isQueue()));
             }
         }
@@ -38,11 +38,5 @@ final class MissingParts {
         }
         missing.values().removeIf(set -> set == 0);
         return missing;
-    }
-
-    private static List<ShardDefinitionRow> restrictedParts(AdminSession shard) throws JMSException {
-        return shard.session().protocolVersion() < Protocol.ACROSS_SHARDS_VERSION
-                ? List.of()
-                : shard.rows(ReportType.SHARD_DEFINITIONS, ShardDefinitionRow.RESTRICTED_PARTS);
     }
 }

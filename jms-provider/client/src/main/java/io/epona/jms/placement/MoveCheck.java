@@ -2,7 +2,6 @@ package io.epona.jms.placement;
 
 import io.epona.jms.request.AdminSession;
 import io.epona.jms.request.ShardFanOut;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.reason.MoveBlocker;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.shard.MovePhase;
@@ -81,15 +80,8 @@ final class MoveCheck {
         editor.checkSchedules(rule, rule.shards() & ~rule.finalShards());
         for (AdminSession shard : all) {
             String which = "shard=" + shard.shard();
-            if (shard.session().protocolVersion() >= Protocol.MOVE_CHECK_VERSION) {
-                shard.rows(ReportType.SHARD_MOVE_CHECK, pausing.toString())
-                        .forEach(row -> findings.warn(CANNOT_MOVE, which + " " + row.subject()));
-            } else if (ShardSets.contains(rule.sources() | rule.targets(), shard.shard())
-                    && !ShardHandover.isSupportedBy(shard)) {
-                findings.warn(CANNOT_MOVE, which + " reason=\"broker is too old for a handover\"");
-            } else if (ShardSets.contains(rule.shards() | ShardSets.of(0), shard.shard())) {
-                findings.warn("shard is too old for some of the checks", which);
-            }
+            shard.rows(ReportType.SHARD_MOVE_CHECK, pausing.toString())
+                    .forEach(row -> findings.warn(CANNOT_MOVE, which + " " + row.subject()));
         }
         for (int source : ShardSets.list(rule.sources())) {
             new ConsumerCheck(shards, after, findings).checkUnacknowledged(shards.on(source), rule);

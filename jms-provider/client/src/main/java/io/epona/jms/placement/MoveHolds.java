@@ -3,7 +3,6 @@ package io.epona.jms.placement;
 import io.epona.jms.request.AdminSession;
 import io.epona.jms.request.HandoverRequests;
 import io.epona.jms.request.ShardFanOut;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.report.ShardBacklogRow;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BacklogSelection;
@@ -18,8 +17,7 @@ import java.util.List;
 
 /**
  * Keeps the holds of a move short. It finds the work that a move should not start behind, and tells the targets which
- * keys the sources still have. With an older shard on either side, the hold lasts until the move ends. For one thread;
- * methods block.
+ * keys the sources still have. For one thread; methods block.
  */
 final class MoveHolds {
     private final ShardFanOut shards;
@@ -34,7 +32,7 @@ final class MoveHolds {
      */
     List<String> stalls(ShardRule rule) throws JMSException {
         List<String> lines = new ArrayList<>();
-        for (AdminSession source : supporting(rule.sources())) {
+        for (AdminSession source : reachable(rule.sources())) {
             ShardState.backlog(source, ShardBacklogRow.STALLS + rule.destinations())
                     .forEach(line -> lines.add("shard=" + source.shard() + " " + line));
         }
@@ -47,21 +45,20 @@ final class MoveHolds {
      */
     void survey(ShardMap map) throws JMSException {
         BacklogSelection selection = new BacklogSelection(HandoverScope.REMAINING_KEYS, 0, map.version(), 0);
-        for (AdminSession source : supporting(map.moving().sources())) {
+        for (AdminSession source : reachable(map.moving().sources())) {
             TransferFragment keys = source.call(HandoverRequests.take(selection, BacklogReceipt.NONE))
                     .fragment();
             int targets = keys.content().length == 0 ? 0 : map.moving().targets();
-            for (AdminSession target : supporting(targets)) {
+            for (AdminSession target : reachable(targets)) {
                 target.call(HandoverRequests.put(keys, 0));
             }
         }
     }
 
-    private List<AdminSession> supporting(int set) throws JMSException {
+    private List<AdminSession> reachable(int set) throws JMSException {
         List<AdminSession> sessions = new ArrayList<>();
         for (int shard : ShardSets.list(set)) {
-            if (shards.isReachable(shard)
-                    && shards.on(shard).session().protocolVersion() >= Protocol.REMAINING_KEYS_VERSION) {
+            if (shards.isReachable(shard)) {
                 sessions.add(shards.on(shard));
             }
         }

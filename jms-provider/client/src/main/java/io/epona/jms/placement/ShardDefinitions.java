@@ -3,12 +3,10 @@ package io.epona.jms.placement;
 import io.epona.jms.link.AdminRequest;
 import io.epona.jms.request.AdminSession;
 import io.epona.jms.request.DestinationRequests;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.ShardDefinitionRow;
 import io.epona.protocol.shard.DefinitionChange;
 import io.epona.protocol.shard.DefinitionKey;
-import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.JMSException;
 import java.util.Collection;
 import java.util.HashMap;
@@ -28,22 +26,10 @@ final class ShardDefinitions {
 
     private ShardDefinitions() {}
 
-    /**
-     * Reads a shard's definitions, and blocks. An older shard reports no tombstones, and all its destinations count as
-     * declared.
-     */
+    /** Reads a shard's definitions, and blocks. */
     static ShardDefinitions read(AdminSession shard) throws JMSException {
         ShardDefinitions read = new ShardDefinitions();
-        if (shard.session().protocolVersion() >= Protocol.RECONCILE_VERSION) {
-            shard.report(ReportType.SHARD_DEFINITIONS.name(), "", ReportType.SHARD_DEFINITIONS.reading(read::add));
-            return read;
-        }
-        shard.list(
-                DestinationRequests.list(DestinationKind.NONE, ""),
-                row -> read.destinations.put(
-                        DefinitionKey.ofDestination(row.name(), row.kind() == DestinationKind.QUEUE),
-                        row.properties()));
-        subscriptionsOf(shard).forEach(read::add);
+        shard.report(ReportType.SHARD_DEFINITIONS.name(), "", ReportType.SHARD_DEFINITIONS.reading(read::add));
         return read;
     }
 

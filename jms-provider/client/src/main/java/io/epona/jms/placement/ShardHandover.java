@@ -4,7 +4,6 @@ import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.request.AdminSession;
 import io.epona.jms.request.HandoverRequests;
 import io.epona.jms.request.ShardFanOut;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.reason.MoveBlocker;
 import io.epona.protocol.reason.MoveBlocker.Kind;
 import io.epona.protocol.reason.ReasonTexts;
@@ -50,15 +49,6 @@ public final class ShardHandover {
         this.nanoTime = nanoTime;
     }
 
-    /** Whether a shard's release supports handovers. */
-    static boolean isSupportedBy(AdminSession shard) throws JMSException {
-        if (shard.session().protocolVersion() == 0) {
-            // A shard that was never reached must not pass for an old one.
-            ShardState.read(shard);
-        }
-        return HandoverRequests.VERSION.isMetBy(shard.session().protocolVersion());
-    }
-
     /** Tells a move's targets, while its senders are paused, for how many messages they must reserve numbers. */
     void announce(ShardRule rule) throws JMSException {
         long expected = 0;
@@ -66,9 +56,7 @@ public final class ShardHandover {
             expected += ShardState.read(shards.on(source)).messages();
         }
         for (int target : ShardSets.list(expected == 0 ? 0 : rule.targets())) {
-            if (isSupportedBy(shards.on(target))) {
-                shards.on(target).call(HandoverRequests.put(TransferFragment.NONE, expected));
-            }
+            shards.on(target).call(HandoverRequests.put(TransferFragment.NONE, expected));
         }
     }
 
@@ -93,15 +81,11 @@ public final class ShardHandover {
 
     /** Returns null if the shard is ready for transfers. */
     private static MoveBlocker whyNotReady(AdminSession shard) throws JMSException {
-        return isSupportedBy(shard)
-                ? ReasonTexts.blockerOf(shard.shard(), shard.call(HandoverRequests.put(TransferFragment.NONE, 0)))
-                : new MoveBlocker(
-                        Kind.OTHER,
-                        ReasonTexts.withReason("shard=" + shard.shard(), "broker is too old for a handover"));
+        return ReasonTexts.blockerOf(shard.shard(), shard.call(HandoverRequests.put(TransferFragment.NONE, 0)));
     }
 
     /**
-     * Hands over for about a second, and returns what is left; nothing if the source is too old. The first blocker
+     * Hands over for about a second, and returns what is left. The first blocker
      * {@linkplain MoveBlocker#isProgress is progress} if the step has only run out of time.
      *
      * @param lastMessage for the moving keys, a message number from after the source's last transaction that has sent
@@ -109,9 +93,6 @@ public final class ShardHandover {
      */
     List<MoveBlocker> step(ShardMap map, AdminSession source, HandoverScope scope, long lastMessage)
             throws JMSException {
-        if (!isSupportedBy(source)) {
-            return List.of();
-        }
         List<MoveBlocker> blockers = new ArrayList<>();
         if (scope == HandoverScope.SCHEDULES) {
             for (ScheduleRow schedule : leavingSchedules(map, source)) {
@@ -129,8 +110,7 @@ public final class ShardHandover {
         boolean awaitsRoom = false;
         for (int target : ShardSets.list(targets)) {
             MoveBlocker problem = whyNotReady(shards.on(target));
-            if (problem == null
-                    || scope == HandoverScope.DUPLICATE_IDS && !isClosed && takesLateIds(shards.on(target), problem)) {
+            if (problem == null || scope == HandoverScope.DUPLICATE_IDS && !isClosed && takesLateIds(problem)) {
                 ready |= ShardSets.of(target);
             } else {
                 blockers.add(problem);
@@ -141,7 +121,7 @@ public final class ShardHandover {
         }
         BacklogOffer last = carry(map, source, new BacklogSelection(scope, ready, map.version(), lastMessage));
         MoveBlocker blocker = ReasonTexts.blockerOf(last);
-        // Duplicate ids are left out only if a shard is too old for them, so that waiting would not help.
+        // Duplicate ids are left out for a shard that is not ready. Waiting helps only if it lacks room.
         if (last.isComplete() && (blocker == null || !awaitsRoom)) {
             if (blocker != null) {
                 progress.accept("warning: shard " + source.shard() + " has not handed over " + blocker);
@@ -154,36 +134,30 @@ public final class ShardHandover {
 
     /**
      * Tells the targets of an assigned move the outcomes of the transactions that were open on its sources, since
-     * repeats of their duplicate ids wait there. An older source copies its ids only once in this phase, which must be
-     * after the last of those transactions.
+     * repeats of their duplicate ids wait there.
      */
     void updateDuplicateIds(ShardMap map) throws JMSException {
         int ready = 0;
         for (int target : ShardSets.list(map.moving().targets())) {
-            if (knowsUndecidedIds(target)) {
+            if (shards.isReachable(target)) {
                 MoveBlocker problem = whyNotReady(shards.on(target));
-                ready |= problem == null || takesLateIds(shards.on(target), problem) ? ShardSets.of(target) : 0;
+                ready |= problem == null || takesLateIds(problem) ? ShardSets.of(target) : 0;
             }
         }
         BacklogSelection ids = new BacklogSelection(HandoverScope.DUPLICATE_IDS, ready, map.version(), 0);
         for (int source : ShardSets.list(ready == 0 ? 0 : map.moving().sources())) {
-            if (knowsUndecidedIds(source)) {
+            if (shards.isReachable(source)) {
                 carry(map, shards.on(source), ids);
             }
         }
-    }
-
-    private boolean knowsUndecidedIds(int shard) throws JMSException {
-        return shards.isReachable(shard)
-                && shards.on(shard).session().protocolVersion() >= Protocol.ACROSS_SHARDS_VERSION;
     }
 
     /**
      * Whether a target takes the duplicate ids of late commits although its disk is full. It uses its reserve for them,
      * because the messages that fill it may be held until the move ends.
      */
-    private static boolean takesLateIds(AdminSession target, MoveBlocker problem) throws JMSException {
-        return problem.kind() == Kind.DISK_FULL && target.session().protocolVersion() >= Protocol.LATE_IDS_VERSION;
+    private static boolean takesLateIds(MoveBlocker problem) {
+        return problem.kind() == Kind.DISK_FULL;
     }
 
     /** @param blocker null if the source is not blocked */
@@ -196,11 +170,9 @@ public final class ShardHandover {
                 .toList();
     }
 
-    /** See {@link ShardBacklogRow#HANDOVER}; empty if the source is too old. */
+    /** See {@link ShardBacklogRow#HANDOVER}. */
     static List<MoveBlocker> progressOf(AdminSession source) throws JMSException {
-        return source.session().protocolVersion() < Protocol.HANDOVER_PROGRESS_VERSION
-                ? List.of()
-                : ShardState.backlog(source, ShardBacklogRow.HANDOVER);
+        return ShardState.backlog(source, ShardBacklogRow.HANDOVER);
     }
 
     /**
@@ -210,9 +182,6 @@ public final class ShardHandover {
      * @return what keeps schedules on the shard; empty if none is left
      */
     List<MoveBlocker> settle(ShardMap map, AdminSession source) throws JMSException {
-        if (!isSupportedBy(source)) {
-            return List.of();
-        }
         carry(map, source, BacklogSelection.OPEN_TRANSFER);
         int left = leavingSchedules(map, source).size();
         while (left > 0) {
@@ -291,8 +260,7 @@ public final class ShardHandover {
 
     private BacklogReceipt put(ShardMap map, TransferFragment fragment) throws JMSException {
         if (fragment.mapVersion() <= map.version() && !ShardSets.contains(map.shards(), fragment.target())) {
-            // Only a client too old to settle the transfer removes its target. A duplicate is then better than a
-            // loss.
+            // An earlier build may have removed the target of an open transfer. A duplicate is better than a loss.
             return new BacklogReceipt(fragment.transfer(), TransferOutcome.REFUSED, 0, "target was removed");
         }
         return shards.on(fragment.target()).call(HandoverRequests.put(fragment, 0));

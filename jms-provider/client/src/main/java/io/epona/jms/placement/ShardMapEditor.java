@@ -26,7 +26,6 @@ import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -149,17 +148,12 @@ final class ShardMapEditor {
      * goes on from there.
      */
     ShardMap finish(ShardMap start) throws JMSException {
-        return finish(start, null);
-    }
-
-    /** @param unrecorded a cancel that shard 0 is too old to record; null to follow the task of shard 0 */
-    ShardMap finish(ShardMap start, ShardTask unrecorded) throws JMSException {
         ShardMap map = start;
         while (true) {
             accepted = map;
             try {
                 publish(map);
-                return finishMove(map, unrecorded == null && map.moving() != null ? first().task() : unrecorded);
+                return finishMove(map, map.moving() == null ? null : first().task());
             } catch (JMSException e) {
                 map = successorOf(accepted, e);
             } finally {
@@ -222,18 +216,6 @@ final class ShardMapEditor {
         ShardMap next = map.withVersion(map.version() + 1);
         offer(next, BrokerRequests.setShardTask(map.version(), task));
         return next;
-    }
-
-    /** Like {@link #assign}, but returns null if shard 0 is too old to record a task. */
-    ShardMap assignIfSupported(ShardMap map, ShardTask task) throws JMSException {
-        try {
-            return assign(map, task);
-        } catch (JMSException e) {
-            if (!ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())) {
-                throw e;
-            }
-            return null;
-        }
     }
 
     private void offer(ShardMap map, AdminRequest<Void> request) throws JMSException {
@@ -431,7 +413,7 @@ final class ShardMapEditor {
      */
     private void backOff(ShardMap map, String reason) throws JMSException {
         ShardTask cancel = ShardTask.Cancel.of(map.moving());
-        ShardMap next = Objects.requireNonNullElse(assignIfSupported(map, cancel), map);
+        ShardMap next = assign(map, cancel);
         publish(next);
         finishMove(next, cancel);
         throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "move has backed off, since senders wait: " + reason);
@@ -490,11 +472,7 @@ final class ShardMapEditor {
         awaitHandover(
                 map,
                 what,
-                () -> ShardHandover.isSupportedBy(source)
-                        ? definitions.repair(handover.step(map, source, HandoverScope.MOVING_KEYS, committedAt))
-                        : ShardState.backlog(source, Long.toString(committedAt)));
-        // An older target whose disk was full may have room by now.
-        copyDuplicateIds(map, source);
+                () -> definitions.repair(handover.step(map, source, HandoverScope.MOVING_KEYS, committedAt)));
     }
 
     /**

@@ -1,13 +1,11 @@
 package io.epona.jms.placement;
 
 import io.epona.jms.errors.JmsExceptionFactory;
-import io.epona.jms.link.MinVersion;
 import io.epona.jms.request.AdminSession;
 import io.epona.jms.request.BrokerRequests;
 import io.epona.jms.request.ShardFanOut;
 import io.epona.jms.shard.ShardedConnection;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.reason.MoveBlocker;
 import io.epona.protocol.report.ShardBacklogRow;
 import io.epona.protocol.shard.ShardMap;
@@ -90,7 +88,6 @@ final class ShardRepair {
         if (others.isEmpty()) {
             throw refusal("no shard has its data, restore all shards");
         }
-        joiner.require(MinVersion.of(Protocol.READDRESS_VERSION));
         ShardState.requireJoinable(joiner, address, others.get(0));
         requireNoneInDoubt(survey.newest(), 0);
         new DefinitionCopier(others, (name, isQueue) -> true).copyTo(List.of(joiner));
@@ -127,11 +124,6 @@ final class ShardRepair {
     }
 
     private static List<String> coordinatedBy(int lost, AdminSession broker) throws JMSException {
-        if (broker.session().protocolVersion() < Protocol.READDRESS_VERSION) {
-            // An older shard reports only how many cross-shard transactions it has.
-            long count = ShardState.read(broker).inDoubt();
-            return count == 0 ? List.of() : List.of("inDoubt=" + count);
-        }
         return ShardState.backlog(broker, ShardBacklogRow.COORDINATOR + lost).stream()
                 .map(MoveBlocker::text)
                 .toList();
@@ -146,10 +138,6 @@ final class ShardRepair {
         Survey survey = survey(known, changed);
         ShardMap current = survey.newest();
         ShardMap next = ShardMapEditor.valid(() -> current.withAddresses(changed));
-        for (AdminSession member : survey.members().values()) {
-            // An older shard would announce the map to clients that cannot follow it.
-            member.require(MinVersion.of(Protocol.READDRESS_VERSION));
-        }
         for (int shard : changed.keySet()) {
             requireNoTwin(current, shard, changed.get(shard));
         }

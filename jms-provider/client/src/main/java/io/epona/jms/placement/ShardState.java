@@ -1,10 +1,8 @@
 package io.epona.jms.placement;
 
 import io.epona.jms.errors.JmsExceptionFactory;
-import io.epona.jms.link.MinVersion;
 import io.epona.jms.request.AdminSession;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.reason.MoveBlocker;
 import io.epona.protocol.reason.ReasonTexts;
 import io.epona.protocol.report.ReportType;
@@ -25,7 +23,7 @@ import java.util.List;
  * @param restoredFromMs the time of the backup while it {@link #isRestored}
  * @param behind how many connections have yet to apply the map
  * @param firstBehind describes one of them
- * @param accessHash of its users, roles and permissions; 0 if it is too old to report that
+ * @param accessHash of its users, roles and permissions
  * @param supervisor the state of its own connection to the other shards
  */
 public record ShardState(
@@ -42,7 +40,6 @@ public record ShardState(
         long accessHash,
         SupervisorState supervisor) {
     public static ShardState read(AdminSession broker) throws JMSException {
-        broker.require(MinVersion.of(Protocol.SHARD_VERSION));
         ShardRow row =
                 broker.session().administration().firstRow(ReportType.SHARD, "").orElseThrow();
         String map = row.map();

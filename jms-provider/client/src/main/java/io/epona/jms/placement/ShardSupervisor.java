@@ -45,7 +45,7 @@ public final class ShardSupervisor implements AutoCloseable {
 
     /**
      * How long a move may pause its senders without progress before the supervisor takes over. This exceeds a live
-     * command's own wait, because a command of an older build fails if it is overtaken.
+     * command's own wait, so that the supervisor does not overtake it.
      */
     private static final long PAUSE_TAKEOVER_NS = TimeUnit.SECONDS.toNanos(6);
 

@@ -14,13 +14,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Starts and finishes the {@linkplain ShardTask tasks} of a deployment. Each next step follows from the map and the
- * task, so any number of clients may run one at once. If shard 0 is too old to record a task, only its command knows
- * it. For one thread; methods block.
+ * task, so any number of clients may run one at once. For one thread; methods block.
  *
  * <p>Once a move is assigned, a key's older messages may be on the source and its newer ones on the target. They must
  * first be on one shard again, so a cancel finishes that move and then reverses it.
@@ -162,12 +159,10 @@ final class ShardTaskRunner {
         while (map.addresses().containsKey(shard)
                 && !drain.equals(editor.first().task())) {
             map = finish(map, task -> !drain.equals(task));
-            ShardMap next = map;
             if (map.addresses().containsKey(shard)) {
-                next = editor.attempt(map, check);
-                next = next.equals(map) ? record(map, drain) : next;
+                ShardMap next = editor.attempt(map, check);
+                map = next.equals(map) ? record(map, drain) : next;
             }
-            map = next == null ? drainUnrecorded(map, drain, shard) : next;
         }
         if (map.addresses().containsKey(shard)
                 && finishOrWithdraw(map, drain).addresses().containsKey(shard)) {
@@ -175,22 +170,9 @@ final class ShardTaskRunner {
         }
     }
 
-    private ShardMap drainUnrecorded(ShardMap start, ShardTask drain, int shard) throws JMSException {
-        progress.accept("warning: shard 0 is too old to finish the drain, so repeat this command if it is interrupted");
-        ShardMap map = start;
-        while (map.addresses().containsKey(shard)) {
-            map = step(map, drain);
-            map = map.moving() == null ? map : editor.finishUncancelled(map);
-        }
-        return map;
-    }
-
-    /**
-     * Records a task on shard 0, and returns the next map, which may be that of a client that came first. Returns null
-     * if shard 0 is too old to record tasks.
-     */
+    /** Records a task on shard 0, and returns the next map, which may be that of a client that came first. */
     private ShardMap record(ShardMap map, ShardTask task) throws JMSException {
-        return editor.attempt(map, current -> editor.assignIfSupported(current, task));
+        return editor.attempt(map, current -> editor.assign(current, task));
     }
 
     /** See {@link ShardChanges#cancel}. */
@@ -209,9 +191,7 @@ final class ShardTaskRunner {
                 }
                 announce(cancel, move);
                 ShardMap next = record(map, cancel);
-                if (next == null) {
-                    return resultOf(cancel, cancelUnrecorded(map, cancel));
-                } else if (isCancelled(cancel, editor.first())) {
+                if (isCancelled(cancel, editor.first())) {
                     return resultOf(cancel, finishOrWithdraw(next, cancel));
                 }
             } else if (!(first.task() instanceof ShardTask.Drain drain)) {
@@ -237,7 +217,7 @@ final class ShardTaskRunner {
      * recorded.
      */
     private static boolean isCancelled(ShardTask.Cancel cancel, ShardState first) {
-        return cancel.equals(first.task()) || cancel.isEndedBy(first.map(), first.map());
+        return cancel.equals(first.task()) || cancel.isEndedBy(first.map());
     }
 
     /**
@@ -262,35 +242,5 @@ final class ShardTaskRunner {
                             + ShardSets.list(rule.finalShards()));
         }
         return new Placement(rule.destinations(), ShardSets.list(rule.finalShards()), cancel.isUnordered());
-    }
-
-    /**
-     * Cancels a move although shard 0 is too old to record that. The command must then not be repeated: the map does
-     * not tell a reversal from any other move, so a second cancellation would undo the first.
-     */
-    private ShardMap cancelUnrecorded(ShardMap start, ShardTask.Cancel cancel) throws JMSException {
-        ShardMap map = editor.finish(start, cancel);
-        if (!cancel.undoes(map.ruleOf(cancel.destinations()))) {
-            return map;
-        }
-        String targets = ShardSets.list(cancel.initialShards()).stream()
-                .map(String::valueOf)
-                .collect(Collectors.joining(","));
-        String advice = "do not repeat cancel, which would undo the move back; continue with epona shards resume, or"
-                + " if that move has not begun, with epona shards move '" + cancel.destinations() + "' --to " + targets
-                + (cancel.isUnordered() ? " --unordered" : "");
-        progress.accept("moving back; if this is interrupted, " + advice);
-        try {
-            return editor.finishUncancelled(step(map, cancel));
-        } catch (JMSException e) {
-            ErrorCode code = Stream.of(ErrorCode.values())
-                    .filter(each -> each.label().equals(e.getErrorCode()))
-                    .findFirst()
-                    .orElse(ErrorCode.ILLEGAL_STATE);
-            String reason = e instanceof WaitTimeoutException timeout
-                    ? timeout.withoutAdvice()
-                    : e.getMessage().replace(code.label() + " ", "");
-            throw JmsExceptionFactory.of(code, reason + "; " + advice, e);
-        }
     }
 }

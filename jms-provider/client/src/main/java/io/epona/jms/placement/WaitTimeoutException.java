@@ -7,17 +7,9 @@ import jakarta.jms.IllegalStateException;
 final class WaitTimeoutException extends IllegalStateException {
     private static final long serialVersionUID = 1;
 
-    private final String blockers;
-
     WaitTimeoutException(String blockers) {
         super(
                 ErrorCode.ILLEGAL_STATE.label() + " blocked, repeat the command to continue: " + blockers,
                 ErrorCode.ILLEGAL_STATE.label());
-        this.blockers = blockers;
-    }
-
-    /** The text without the code's label, and without the advice to repeat the command. */
-    String withoutAdvice() {
-        return "blocked: " + blockers;
     }
 }

@@ -11,7 +11,6 @@ import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -129,10 +128,6 @@ final class AckTimeoutEnforcer {
      * seen them.
      */
     void beforeReopen() {
-        if (transport.protocolVersion() >= Protocol.ACK_TIMEOUT_VERSION) {
-            unconfirmed.values().forEach(writer::write);
-        } else {
-            List.copyOf(unconfirmed.keySet()).forEach(request -> requests.complete(request, null));
-        }
+        unconfirmed.values().forEach(writer::write);
     }
 }

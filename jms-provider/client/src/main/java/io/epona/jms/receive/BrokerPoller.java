@@ -6,7 +6,6 @@ import io.epona.jms.session.LinkCall;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.SessionLink;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.WaitTimeouts;
 import io.epona.protocol.wire.Demand;
 import jakarta.jms.JMSException;
@@ -106,10 +105,7 @@ public final class BrokerPoller {
     }
 
     private boolean mayPoll(ClientConsumer consumer) {
-        return flow.mayDeliver(consumer)
-                && !consumer.fetchState().isReturning()
-                && link.allows(LinkCall.POLL)
-                && transport.protocolVersion() >= Protocol.HOLD_VERSION;
+        return flow.mayDeliver(consumer) && !consumer.fetchState().isReturning() && link.allows(LinkCall.POLL);
     }
 
     private RequestsAwaitingResponse.Request look(ClientConsumer consumer, FetchEvent event, boolean endsCredit) {

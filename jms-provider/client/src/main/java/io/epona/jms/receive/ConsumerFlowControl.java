@@ -133,9 +133,6 @@ public final class ConsumerFlowControl {
 
     /** Asks for a slow start and lists the cached messages, if either is due. Call this before a window is granted. */
     private void startFetch(ClientConsumer consumer) {
-        if (transport.protocolVersion() < Protocol.START_FETCH_VERSION) {
-            return;
-        }
         PrefetchCredit credit = consumer.prefetch();
         ConsumerDeliveryTracker deliveries = consumer.deliveries();
         // A connection consumer needs enough messages for whole loads.
@@ -148,9 +145,7 @@ public final class ConsumerFlowControl {
 
     /** Caches deliveries that the application has not received, and that are returned and then fetched again. */
     void cache(ClientConsumer consumer, List<InboundDelivery> returned) {
-        if (consumer.isOpenOnLink()
-                && !consumer.isClosing()
-                && transport.protocolVersion() >= Protocol.START_FETCH_VERSION) {
+        if (consumer.isOpenOnLink() && !consumer.isClosing()) {
             consumer.deliveries().cache().addAll(returned);
         }
     }

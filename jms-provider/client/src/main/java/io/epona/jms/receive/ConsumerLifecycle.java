@@ -6,7 +6,6 @@ import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.EponaUri;
-import io.epona.protocol.Protocol;
 import jakarta.jms.JMSException;
 import java.util.function.IntFunction;
 
@@ -61,8 +60,7 @@ public final class ConsumerLifecycle {
     public ClientConsumer open(ConsumerDestinationSpec spec, boolean isDeferrable) throws JMSException {
         String what = "open consumer destination=" + spec.destination() + " subscription=" + spec.subscription();
         ClientConsumer consumer = create(spec);
-        consumer.setShortLived(transport.protocolVersion() >= Protocol.EARLY_REQUEST_VERSION
-                && transport.consumerHistory().onOpening(consumer));
+        consumer.setShortLived(transport.consumerHistory().onOpening(consumer));
         LinkCall call = isDeferrable ? LinkCall.SHARD_EXCHANGE : LinkCall.EXCHANGE;
         lock.lock();
         try {
@@ -77,7 +75,7 @@ public final class ConsumerLifecycle {
             if (consumer.openRequest() != null) {
                 consumer.openRequest().throwIfRejected();
             }
-            if (consumer.isReopened() && transport.protocolVersion() >= Protocol.HOLD_VERSION) {
+            if (consumer.isReopened()) {
                 // Within a resume the broker confirms a consumer that still waits for a disconnected predecessor, but
                 // it answers no poll until that wait is over.
                 RequestsAwaitingResponse.Request poll = requests.begin(

@@ -91,11 +91,6 @@ final class DeliveryBatch {
         return priority;
     }
 
-    /** Keeps the messages in arrival order, because an older broker cannot take back overtaken deliveries. */
-    void ignorePriority() {
-        priority = 0;
-    }
-
     boolean hasGroups() {
         return hasGroups;
     }

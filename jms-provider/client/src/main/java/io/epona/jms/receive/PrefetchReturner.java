@@ -105,8 +105,7 @@ final class PrefetchReturner {
 
     /** A broker that has restarted does not know of a timeout, and may have given the consumer an exclusive queue. */
     void onReopened(ClientConsumer consumer) {
-        if (consumer.fetchState() == FetchState.TIMED_OUT
-                && transport.protocolVersion() >= Protocol.ACK_TIMEOUT_VERSION) {
+        if (consumer.fetchState() == FetchState.TIMED_OUT) {
             suspend(consumer);
         }
     }

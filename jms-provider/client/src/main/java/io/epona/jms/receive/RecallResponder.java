@@ -4,7 +4,6 @@ import io.epona.jms.receive.ClientConsumer.Search;
 import io.epona.jms.session.FrameWriter;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.SessionLock;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.Demand;
 
 /** Responds to the broker's recalls, and reports the application's demand to it. Guarded by the session lock. */
@@ -95,10 +94,7 @@ final class RecallResponder {
     }
 
     private boolean mayWrite(ClientConsumer consumer) {
-        return consumer.isOpenOnLink()
-                && !consumer.isClosing()
-                && !requests.isSealed()
-                && transport.protocolVersion() >= Protocol.PREFETCH_RECALL_VERSION;
+        return consumer.isOpenOnLink() && !consumer.isClosing() && !requests.isSealed();
     }
 
     /** Reports that the application has found no message, if the broker has asked for that or a poll follows. */

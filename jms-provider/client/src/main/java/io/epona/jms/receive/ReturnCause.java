@@ -17,7 +17,7 @@ enum ReturnCause {
 
     /** The frame that ends the credit, and accounts for the deliveries in transit. */
     enum CreditEnd {
-        /** {@code SuspendConsumer} voids them. It also affects the competitors, and older brokers lack it. */
+        /** {@code SuspendConsumer} voids them. It also affects the competitors. */
         SUSPEND,
         /** The response to {@code Look} arrives after them. */
         LOOK,

@@ -5,7 +5,6 @@ import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.EponaUri;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.Demand;
 import jakarta.jms.JMSException;
 import java.util.List;
@@ -405,9 +404,6 @@ public final class SessionReceiver implements ConsumerFrameHandler {
             consumer.deliveries().skip(batch);
             flow.cache(consumer, batch.remaining());
             return;
-        }
-        if (transport.protocolVersion() < Protocol.HOLD_VERSION) {
-            batch.ignorePriority();
         }
         consumer.deliveries().add(batch);
         consumer.on(FetchEvent.DELIVERY);

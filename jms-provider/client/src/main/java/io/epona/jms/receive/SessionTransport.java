@@ -30,7 +30,7 @@ public interface SessionTransport {
     /** Whether a socket to a broker is established, with all sessions resumed. */
     boolean isConnected();
 
-    /** The protocol version negotiated on the current or last link. */
+    /** The protocol version negotiated on the current or last link; 0 before the first. */
     int protocolVersion();
 
     /** Whether the broker of the current or last link checks permissions on sends. */

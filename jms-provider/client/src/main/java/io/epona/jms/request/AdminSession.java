@@ -6,7 +6,6 @@ import io.epona.jms.link.AdminRequestSender.ListingPage;
 import io.epona.jms.link.AdminRequestSender.ListingRow;
 import io.epona.jms.link.AdminRequestSender.ReportPage;
 import io.epona.jms.link.ClientSession;
-import io.epona.jms.link.MinVersion;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.row.Row;
 import jakarta.jms.JMSException;
@@ -37,11 +36,6 @@ public final class AdminSession {
 
     public ClientSession session() {
         return session;
-    }
-
-    /** Checks the broker's version ahead of a request. */
-    public void require(MinVersion version) throws JMSException {
-        version.require(session.protocolVersion());
     }
 
     public <R> R call(AdminRequest<R> request) throws JMSException {

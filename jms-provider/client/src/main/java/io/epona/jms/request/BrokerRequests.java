@@ -1,10 +1,8 @@
 package io.epona.jms.request;
 
 import io.epona.jms.link.AdminRequest;
-import io.epona.jms.link.MinVersion;
 import io.epona.jms.link.ShardRouting;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardTask;
 import io.epona.protocol.wire.ChangeMembersEncoder;
@@ -22,7 +20,6 @@ public final class BrokerRequests {
 
     public static AdminRequest<Void> closeConnection(String connection) {
         return new AdminRequest<>(
-                MinVersion.of(9),
                 ShardRouting.owner(ErrorCode.CLOSED),
                 Void.class,
                 "close connection=" + connection,
@@ -36,7 +33,6 @@ public final class BrokerRequests {
 
     public static AdminRequest<Void> reload() {
         return new AdminRequest<>(
-                new MinVersion(9, "broker is too old to reload, restart it instead"),
                 ShardRouting.ALL,
                 Void.class,
                 "reload",
@@ -49,7 +45,6 @@ public final class BrokerRequests {
 
     public static AdminRequest<Void> changeMembers(long version, String target) {
         return new AdminRequest<>(
-                MinVersion.of(Protocol.CHANGE_MEMBERS_VERSION),
                 ShardRouting.ENTRY,
                 Void.class,
                 "change members version=" + version,
@@ -64,7 +59,6 @@ public final class BrokerRequests {
 
     public static AdminRequest<Void> stepDown(long term) {
         return new AdminRequest<>(
-                MinVersion.of(14),
                 ShardRouting.ENTRY,
                 Void.class,
                 "step down term=" + term,
@@ -80,7 +74,6 @@ public final class BrokerRequests {
     public static AdminRequest<Void> reconcileShard(int shard, ShardMap map, boolean isEnd) {
         String text = map.toString();
         return new AdminRequest<>(
-                MinVersion.of(Protocol.RECONCILE_VERSION),
                 ShardRouting.ADDRESSED,
                 Void.class,
                 "reconcile shard=" + shard,
@@ -98,7 +91,6 @@ public final class BrokerRequests {
     public static AdminRequest<Void> setShardTask(long mapVersion, ShardTask task) {
         String text = ShardTask.textOf(task);
         return new AdminRequest<>(
-                MinVersion.of(Protocol.SHARD_TASK_VERSION),
                 ShardRouting.ADDRESSED,
                 Void.class,
                 "set shard task",
@@ -115,7 +107,6 @@ public final class BrokerRequests {
     public static AdminRequest<Void> setShardMap(int shard, ShardMap map) {
         String text = map.toString();
         return new AdminRequest<>(
-                MinVersion.of(Protocol.SHARD_VERSION),
                 ShardRouting.ADDRESSED,
                 Void.class,
                 "set shard map shard=" + shard,

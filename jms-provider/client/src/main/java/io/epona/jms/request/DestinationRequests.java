@@ -6,9 +6,7 @@ import io.epona.jms.link.AdminRequest;
 import io.epona.jms.link.AdminRequestSender.BulkStepResult;
 import io.epona.jms.link.AdminRequestSender.ListingPage;
 import io.epona.jms.link.AdminRequestSender.ListingRow;
-import io.epona.jms.link.MinVersion;
 import io.epona.jms.link.ShardRouting;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.CreateDestinationEncoder;
 import io.epona.protocol.wire.DeleteDestinationEncoder;
 import io.epona.protocol.wire.DestinationKind;
@@ -25,7 +23,6 @@ public final class DestinationRequests {
     /** @param kind NONE for queues and topics */
     public static ListingRequest list(DestinationKind kind, String pattern) {
         return (after, maxRows) -> new AdminRequest<>(
-                MinVersion.ANY,
                 ShardRouting.LISTING,
                 ListingPage.class,
                 "list",
@@ -68,7 +65,6 @@ public final class DestinationRequests {
 
     public static AdminRequest<Void> create(DestinationKind kind, String name) {
         return new AdminRequest<>(
-                MinVersion.ANY,
                 ShardRouting.ALL,
                 Void.class,
                 "create name=" + name,
@@ -97,7 +93,6 @@ public final class DestinationRequests {
         // A resend encodes the request again, and must not see what the caller has changed meanwhile.
         Map<String, String> copy = new HashMap<>(changes);
         return new AdminRequest<>(
-                unchangedSinceMs == 0 ? MinVersion.ANY : MinVersion.of(Protocol.REPAIR_VERSION),
                 ShardRouting.WHERE_PRESENT,
                 Void.class,
                 "set name=" + name,
@@ -115,7 +110,6 @@ public final class DestinationRequests {
     /** The response counts the messages dropped. */
     public static AdminRequest<BulkStepResult> delete(DestinationKind kind, String name, boolean isForced) {
         return new AdminRequest<>(
-                MinVersion.ANY,
                 ShardRouting.WHERE_PRESENT,
                 BulkStepResult.class,
                 "delete name=" + name,

@@ -1,29 +1,22 @@
 package io.epona.jms.request;
 
 import io.epona.jms.link.AdminRequest;
-import io.epona.jms.link.MinVersion;
 import io.epona.jms.link.ShardRouting;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.shard.BacklogOffer;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BacklogSelection;
 import io.epona.protocol.shard.TransferFragment;
-import io.epona.protocol.wire.HandoverScope;
 import io.epona.protocol.wire.PutBacklogEncoder;
 import io.epona.protocol.wire.TakeBacklogEncoder;
 import java.util.List;
 
 /** Defines the requests of a {@code ShardHandover}. */
 public final class HandoverRequests {
-    public static final MinVersion VERSION = MinVersion.of(Protocol.HANDOVER_VERSION);
-
     private HandoverRequests() {}
 
     /** Gives a source the receipt for its last fragment, and asks for the next. */
     public static AdminRequest<BacklogOffer> take(BacklogSelection selection, BacklogReceipt receipt) {
-        boolean isSurvey = selection.scope() == HandoverScope.REMAINING_KEYS;
         return new AdminRequest<>(
-                isSurvey ? MinVersion.of(Protocol.REMAINING_KEYS_VERSION) : VERSION,
                 ShardRouting.ADDRESSED,
                 BacklogOffer.class,
                 "take backlog",
@@ -49,7 +42,6 @@ public final class HandoverRequests {
      */
     public static AdminRequest<BacklogReceipt> put(TransferFragment fragment, long expected) {
         return new AdminRequest<>(
-                VERSION,
                 ShardRouting.ADDRESSED,
                 BacklogReceipt.class,
                 "put backlog",

@@ -3,10 +3,8 @@ package io.epona.jms.request;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.AdminRequest;
-import io.epona.jms.link.MinVersion;
 import io.epona.jms.link.ShardRouting;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.CreateScheduleEncoder;
 import io.epona.protocol.wire.DeleteScheduleEncoder;
 import io.epona.protocol.wire.DestinationKind;
@@ -26,7 +24,6 @@ public final class ScheduleRequests {
         EponaDestination destination = destinationOf(target);
         byte[] body = text.getBytes(StandardCharsets.UTF_8);
         return new AdminRequest<>(
-                MinVersion.of(Protocol.START_POSITION_VERSION),
                 ShardRouting.homeOf(destination.name(), destination.isQueue()),
                 Void.class,
                 "schedule name=" + name,
@@ -56,7 +53,6 @@ public final class ScheduleRequests {
 
     public static AdminRequest<Void> delete(String name) {
         return new AdminRequest<>(
-                MinVersion.of(Protocol.START_POSITION_VERSION),
                 ShardRouting.owner(ErrorCode.ILLEGAL_STATE),
                 Void.class,
                 "delete schedule=" + name,

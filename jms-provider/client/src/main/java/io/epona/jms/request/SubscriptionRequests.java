@@ -5,9 +5,7 @@ import static io.epona.jms.link.AdminRequest.flag;
 import io.epona.jms.link.AdminRequest;
 import io.epona.jms.link.AdminRequestSender.BulkStepResult;
 import io.epona.jms.link.AdminRequestSender.ListingPage;
-import io.epona.jms.link.MinVersion;
 import io.epona.jms.link.ShardRouting;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.report.ShardDefinitionRow;
 import io.epona.protocol.text.StartPosition;
 import io.epona.protocol.wire.CreateSubscriptionEncoder;
@@ -23,7 +21,6 @@ public final class SubscriptionRequests {
 
     public static ListingRequest list(String topic) {
         return (after, maxRows) -> new AdminRequest<>(
-                MinVersion.ANY,
                 ShardRouting.LISTING,
                 ListingPage.class,
                 "list topic=" + topic,
@@ -44,18 +41,16 @@ public final class SubscriptionRequests {
      * @param isUnconfirmed whether its messages may be dropped, since no call has confirmed it
      */
     public static AdminRequest<Void> replace(ShardDefinitionRow row, long useStamp, boolean isUnconfirmed) {
-        return create(row, Protocol.REDEFINITION_REPAIR_VERSION, useStamp, isUnconfirmed);
+        return create(row, useStamp, isUnconfirmed);
     }
 
     /** Gives a shard a subscription that another one has. */
     public static AdminRequest<Void> create(ShardDefinitionRow definition) {
-        return create(definition, Protocol.SHARD_VERSION, 0, false);
+        return create(definition, 0, false);
     }
 
-    private static AdminRequest<Void> create(
-            ShardDefinitionRow definition, int version, long replacedStamp, boolean isUnconfirmed) {
+    private static AdminRequest<Void> create(ShardDefinitionRow definition, long replacedStamp, boolean isUnconfirmed) {
         return new AdminRequest<>(
-                MinVersion.of(version),
                 ShardRouting.ADDRESSED,
                 Void.class,
                 "create subscription=" + definition.name(),
@@ -77,7 +72,6 @@ public final class SubscriptionRequests {
     /** @param isAll whether the purge has neither a selector nor a limit, and so ends a catch-up */
     public static BulkRequest purge(String clientId, String name, String selector, boolean isAll) {
         return (cursor, count) -> new AdminRequest<>(
-                MinVersion.of(Protocol.SUBSCRIPTION_ADMIN_VERSION),
                 ShardRouting.WHERE_PRESENT,
                 BulkStepResult.class,
                 "purge subscription=" + name,
@@ -99,7 +93,6 @@ public final class SubscriptionRequests {
     /** The response counts the messages dropped. */
     public static AdminRequest<BulkStepResult> delete(String clientId, String name, boolean isForced) {
         return new AdminRequest<>(
-                MinVersion.of(Protocol.SUBSCRIPTION_ADMIN_VERSION),
                 ShardRouting.WHERE_PRESENT,
                 BulkStepResult.class,
                 "delete subscription=" + name,
@@ -127,7 +120,6 @@ public final class SubscriptionRequests {
             routing = ShardRouting.slotsOf(topic, false);
         }
         return new AdminRequest<>(
-                MinVersion.of(Protocol.START_POSITION_VERSION),
                 routing,
                 Void.class,
                 "seek subscription=" + name,

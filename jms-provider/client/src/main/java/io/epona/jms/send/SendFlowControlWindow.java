@@ -336,8 +336,7 @@ public final class SendFlowControlWindow {
             return;
         }
         creditBytes = windowBytes;
-        // Before version 16 both fields are absent, and negative.
-        retentionMs = Math.min(retentionMs, Math.max(Protocol.MIN_PRODUCER_RETENTION_MS, opened.retentionMs()));
+        retentionMs = Math.min(retentionMs, opened.retentionMs());
         log.rejectTo(opened.unknownTo(), FORGOTTEN);
         for (SessionOpenedDecoder.RejectedDecoder rejected : opened.rejected()) {
             String text = "broker rejected the send before the connection was lost: sequence=" + rejected.sequence();

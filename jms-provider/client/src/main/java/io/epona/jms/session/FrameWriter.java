@@ -56,11 +56,10 @@ public final class FrameWriter {
 
     private FrameLink link;
 
-    /** Null if the broker is too old for them. Written on the event loop, like the count. */
+    /** Null before the first link. Written on the event loop, like the count. */
     private volatile CutTokens cutTokens;
 
     private volatile long forwardedCount;
-    private boolean acceptsBatches;
     private boolean isFlushScheduled;
     /** Whether the event loop is writing a buffer now. */
     private boolean isFlushing;
@@ -69,8 +68,6 @@ public final class FrameWriter {
 
     private volatile boolean acceptsCompression;
     private volatile int messageLimit = Protocol.HIGHEST_MESSAGE_LIMIT;
-
-    private volatile boolean allowsImportedStamps = true;
 
     private volatile boolean exemptsTrails = true;
     private volatile long lastFlushNs;
@@ -87,7 +84,7 @@ public final class FrameWriter {
     /**
      * Precedes {@link #attach}. Event loop.
      *
-     * @param tokens those to send ahead of the frames; null for none
+     * @param tokens those to send ahead of the frames
      */
     public void forward(CutTokens tokens) {
         cutTokens = tokens;
@@ -99,10 +96,8 @@ public final class FrameWriter {
         try {
             link = newLink;
             sends.discard();
-            acceptsBatches = protocolVersion >= Protocol.BATCH_VERSION;
             acceptsCompression = isCompressionAccepted;
             messageLimit = newMessageLimit;
-            allowsImportedStamps = protocolVersion >= Protocol.IMPORTED_STAMP_VERSION;
             exemptsTrails = protocolVersion >= Protocol.DUPLICATE_TRAIL_VERSION;
         } finally {
             lock.unlock();
@@ -140,7 +135,7 @@ public final class FrameWriter {
         if (excess > 0 && exemptsTrails) {
             excess -= message.trailLength();
         }
-        return excess <= 0 || allowsImportedStamps && excess <= message.importAllowance();
+        return excess <= 0 || excess <= message.importAllowance();
     }
 
     /** Whether the unsent frames of the whole process exceed their budget. */
@@ -342,7 +337,7 @@ public final class FrameWriter {
             // Asynchronously confirmed sends are batched, so that they share an fsync.
             boolean isAtOnce = mayFlushHere() && (isAwaited || batch.firstSequence() == 0 && isQuiet());
             int room = (int) Math.min(MessageBatch.MAX_LENGTH - frameLength, mayWait ? gatherRoom : Long.MAX_VALUE);
-            boolean mayGrow = acceptsBatches && written == message && !isAtOnce && onSent == null;
+            boolean mayGrow = written == message && !isAtOnce && onSent == null;
             if (mayGrow && batch.open(room, messageLimit, acceptsCompression, closeBatch)) {
                 sends.hold(session, batch, checksum);
             } else {
@@ -389,7 +384,7 @@ public final class FrameWriter {
 
     /**
      * @param hasWaited whether the application has recently had to wait for messages
-     * @param overdraft how many messages the consumer accepts beyond its credit; older brokers ignore it
+     * @param overdraft how many messages the consumer accepts beyond its credit
      */
     public void consumerCredit(int consumer, int messages, long bytes, boolean hasWaited, int overdraft) {
         lock.lock();

@@ -4,7 +4,6 @@ import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.link.AdminRequestSender.ReportPage;
 import io.epona.jms.link.ClientSession;
 import io.epona.jms.link.LookupRequests;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.report.DuplicateDetectionRow;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.shard.ShardSets;
@@ -31,8 +30,8 @@ final class DuplicateIdKeys {
     private record Known(String key, long readNs) {}
 
     /**
-     * Returns the name of a destination's duplicate id property; empty if there is none, or if the shard is too old to
-     * route by it. Blocks for a round trip every few seconds. Session lock held.
+     * Returns the name of a destination's duplicate id property; empty if there is none.
+     * Blocks for a round trip every few seconds. Session lock held.
      *
      * @param preferred the shard to ask if it is connected
      */
@@ -58,9 +57,6 @@ final class DuplicateIdKeys {
     /** Asks a shard for a destination's duplicate id property. Returns null if the shard does not report it. */
     private static String read(EponaDestination destination, SessionShards shards, int shard) throws JMSException {
         ClientSession session = shards.on(shard);
-        if (session.protocolVersion() < Protocol.ACROSS_SHARDS_VERSION) {
-            return "";
-        }
         session.awaitOpenUnlessSilent(() -> !shards.isConnected(shard));
         String about = (destination.isQueue() ? "queue://" : "topic://") + destination.name();
         ReportPage page = session.administration()

@@ -11,7 +11,6 @@ import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.SessionLink;
 import io.epona.jms.xa.ResourceManagerIds;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.loop.EventLoops;
 import io.epona.protocol.shard.BranchResolution;
@@ -506,8 +505,7 @@ public final class ShardedConnection {
         links.get(0).firstAttempt.await();
         SortedMap<Integer, ResumableConnection> current = topology.links();
         return current.values().stream()
-                .filter(link -> link.isConnected()
-                        && (link.shard() == 0 || link.protocolVersion() >= Protocol.TEMPORARY_SHARD_VERSION))
+                .filter(ResumableConnection::isConnected)
                 .findFirst()
                 .orElse(current.get(0))
                 .temporaryNames();

@@ -113,8 +113,7 @@ public final class MultiShardBranch {
      * Commits a prepared cross-shard transaction. It has committed once the coordinator has; an unreachable other shard
      * follows later.
      *
-     * @param areOthersAwaited whether to wait for the other shards even if they
-     *     {@linkplain SessionXaBranches#holdsKeys hold the keys}
+     * @param areOthersAwaited whether to wait for the other shards although they hold the keys
      * @throws JMSException if it is undecided, and the call may be repeated
      * @throws XAException with a rollback code, or {@link XAException#XA_HEURHAZ} if the coordinator has forgotten the
      *     outcome
@@ -154,9 +153,9 @@ public final class MultiShardBranch {
                 }
             });
         }
-        others().values().stream()
-                .filter(other -> isAwaited || !other.holdsKeys())
-                .forEach(SessionXaBranches::awaitCommitsWhileLinked);
+        if (isAwaited) {
+            others().values().forEach(SessionXaBranches::awaitCommitsWhileLinked);
+        }
     }
 
     /** Releases the sessions from a cross-shard transaction, and leaves the rest to the shards. */

@@ -12,7 +12,6 @@ import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.EponaUri;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.WrappingCounter;
 import io.epona.protocol.wire.BranchEnd;
@@ -32,7 +31,7 @@ import javax.transaction.xa.XAResource;
  * interrupted thread typically rolls back, and nobody would retry that rollback.
  */
 public final class SessionXaBranches {
-    /** Older brokers need ascending parts, so these use the whole unsigned range, except for SBE's null value. */
+    /** Parts use the whole unsigned range, except for SBE's null value. */
     private static final int MAX_PART = 0xFFFF_FFFE;
 
     private final XaParticipantRegistry participants;
@@ -178,10 +177,7 @@ public final class SessionXaBranches {
 
     /** Registers the session's next part if its start need not be awaited. */
     private boolean registerEarly(BranchXid xid, BranchStart kind, int number) {
-        if (!areStartsEarly
-                || rejected != null
-                || !link.isAlive()
-                || transport.protocolVersion() < Protocol.EARLY_START_VERSION) {
+        if (!areStartsEarly || rejected != null || !link.isAlive()) {
             return false;
         }
         return kind == BranchStart.BEGIN
@@ -508,11 +504,6 @@ public final class SessionXaBranches {
         }
     }
 
-    /** Whether the shard keeps later sends behind those of a prepared cross-shard transaction. */
-    boolean holdsKeys() {
-        return transport.protocolVersion() >= Protocol.KEY_HOLD_VERSION;
-    }
-
     /**
      * Stops the acknowledgement timeout of a branch whose first phase may have to wait for another shard. Does not
      * block.
@@ -520,9 +511,7 @@ public final class SessionXaBranches {
     public void announcePrepare(BranchXid xid) {
         lock.lock();
         try {
-            if (transport.protocolVersion() >= Protocol.BRANCH_PREPARING_VERSION) {
-                writer.write(XaRequestEncoder.preparing(xid));
-            }
+            writer.write(XaRequestEncoder.preparing(xid));
         } finally {
             lock.unlock();
         }

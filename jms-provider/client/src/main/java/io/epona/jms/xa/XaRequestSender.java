@@ -91,7 +91,7 @@ public final class XaRequestSender {
         return begin(completion(verb, xid, parts, shards));
     }
 
-    /** Like {@link #request}, for a commit of only the sends. An older broker commits the whole branch. */
+    /** Like {@link #request}, for a commit of only the sends. */
     XaResponse commitSends(BranchXid xid) throws JMSException {
         return await(begin(new Completion(BranchVerb.COMMIT, xid, 0, 0, false, true)), BranchVerb.COMMIT, xid);
     }
@@ -106,7 +106,7 @@ public final class XaRequestSender {
         participants.markUncounted(xid);
     }
 
-    /** That of the broker's last response; 0 if it is too old to have one. Lock held. */
+    /** That of the broker's last response. Lock held. */
     long backupGeneration() {
         return backupGeneration;
     }

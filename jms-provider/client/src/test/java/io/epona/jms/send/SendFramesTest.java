@@ -25,7 +25,6 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.loop.ClientEventLoop;
 import io.epona.protocol.loop.EventLoops;
 import io.epona.protocol.loop.FailureScope;
-import io.epona.protocol.wire.SendDecoder;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
@@ -57,7 +56,7 @@ class SendFramesTest {
     private void open() {
         pauseLoop();
         lock.lock();
-        connect(Protocol.VERSION, CREDIT);
+        connect(true, CREDIT);
         // A frame also ends with its chunk of the resend buffer, which has its full size only after some traffic.
         sends.log().addTransacted(message("x".repeat(60_000)));
         sends.log().dropTransaction();
@@ -81,8 +80,8 @@ class SendFramesTest {
         isPaused.orTimeout(Await.DEADLINE_MS, TimeUnit.MILLISECONDS).join();
     }
 
-    private void connect(int version, long credit) {
-        writer.attach(socket, version, version >= Protocol.COMPRESSION_VERSION, Protocol.MAX_MESSAGE_LENGTH);
+    private void connect(boolean acceptsCompression, long credit) {
+        writer.attach(socket, Protocol.VERSION, acceptsCompression, Protocol.MAX_MESSAGE_LENGTH);
         link.moveTo(LinkState.OPENING);
         sends.addCredit(credit);
         sends.prepareReplay();
@@ -196,7 +195,7 @@ class SendFramesTest {
 
         for (int attempt = 0; attempt < 2; attempt++) {
             disconnect();
-            connect(Protocol.VERSION, CREDIT);
+            connect(true, CREDIT);
             List<RecordingLink.Frame> resent = flush();
             assertEquals(2, resent.size());
             assertMessages(List.of(sent.get(2), sent.get(3), sent.get(5)), resent);
@@ -214,7 +213,7 @@ class SendFramesTest {
         disconnect();
         send(1);
 
-        connect(Protocol.VERSION, length + 1);
+        connect(true, length + 1);
         send(1);
         assertEquals("[[1, 2]]", flushSequences());
         sends.addCredit(CREDIT);
@@ -224,7 +223,7 @@ class SendFramesTest {
     }
 
     @Test
-    void shouldResendSingleUncompressedMessagesToAnOlderBroker() {
+    void shouldResendUncompressedMessagesToABrokerThatAcceptsNoCompression() {
         open();
         List<EncodedMessageSlice> sent = send(2);
         sent.add(message("x".repeat(5_000)));
@@ -232,13 +231,10 @@ class SendFramesTest {
         assertEquals("[[1, 2, 3]]", flushSequences());
         disconnect();
 
-        connect(Protocol.BATCH_VERSION - 1, CREDIT);
+        connect(false, CREDIT);
         sent.addAll(send(2));
 
-        List<RecordingLink.Frame> frames = flush();
-        assertMessages(sent, frames);
-        assertEquals(5, frames.size());
-        frames.forEach(frame -> assertEquals(SendDecoder.TEMPLATE_ID, frame.template()));
+        assertMessages(sent, flush());
     }
 
     @Test
@@ -268,7 +264,7 @@ class SendFramesTest {
         disconnect();
 
         sends.onBrokerRestarted();
-        connect(Protocol.VERSION, CREDIT);
+        connect(true, CREDIT);
 
         assertEquals("[[1], [], [3]]", flushSequences());
     }

@@ -74,7 +74,7 @@ public final class MessageCompression {
     }
 
     /**
-     * Decompresses a well-formed compressed message for a peer that does not support compression. If the LZ4 block is
+     * Decompresses a well-formed compressed message for a peer that does not accept it. If the LZ4 block is
      * malformed, the result has an invalid body kind, so that the peer rejects it too instead of taking the block for
      * the body.
      */

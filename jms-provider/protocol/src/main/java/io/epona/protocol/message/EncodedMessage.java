@@ -216,7 +216,7 @@ public final class EncodedMessage {
         return isDelayed() ? decoder.deliveryTimeMs() : 0;
     }
 
-    /** Whether the properties may contain a group id. Older clients do not set the flag. */
+    /** Whether the properties may contain a group id. A stored message may be older than the flag. */
     public boolean mayHaveGroup() {
         return MessageFlagsDecoder.grouped(flags)
                 || decoder.actingVersion() < Protocol.GROUP_VERSION && length(MessagePart.PROPERTIES) > 0;

@@ -6,7 +6,7 @@ public final class SenderProperties {
     public static final String USER_ID = "JMSXUserID";
 
     /**
-     * Repeats {@link #USER_ID}. Applications, frameworks and older clients copy all properties when they forward a
+     * Repeats {@link #USER_ID}. Applications and frameworks copy all properties when they forward a
      * message, and the broker tells by this one that the sender has inherited the name instead of claiming it.
      */
     public static final String STAMP = "JMS_Epona_StampedUser";

@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The texts by which brokers tell reasons apart that have no field in a frame, and their only decoder. Older brokers
- * and clients depend on these texts, so they are part of the wire protocol and never change.
+ * The texts by which brokers tell reasons apart that have no field in a frame, and their only decoder. Peers of
+ * other builds depend on these texts, so they are part of the wire protocol and never change.
  *
  * <p>A text also contains names, which may be any text. The decoder therefore matches only at the start or the end.
  */

@@ -14,8 +14,7 @@ import java.util.Map;
  * @param topic of a subscription that exists, as are the next three
  * @param property empty unless the row gives the {@code value} of one
  * @param change the name of a {@link DefinitionChange}; empty if the row is about something that exists
- * @param useStamp of a subscription: changes whenever that is opened or created; 0 while it has a consumer, and from an
- *     older shard
+ * @param useStamp of a subscription: changes whenever that is opened or created; 0 while it has a consumer
  */
 public record ShardDefinitionRow(
         String subject,

@@ -4,7 +4,7 @@ import io.epona.protocol.row.Metric;
 import io.epona.protocol.row.Row;
 
 /**
- * The columns of a {@link ShardRow} that show whether the shard needs attention. An older shard reports 0 for each.
+ * The columns of a {@link ShardRow} that show whether the shard needs attention.
  *
  * @param restoredFromMs the time of the backup from which the shard alone was restored; 0 once it has been reconciled
  */

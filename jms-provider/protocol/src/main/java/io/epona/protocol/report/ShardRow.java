@@ -18,8 +18,8 @@ import io.epona.protocol.row.Row;
  * @param supervisor the text of its {@link io.epona.protocol.shard.SupervisorState}, or of the result of a
  *     {@link #CHECK}
  * @param accessHashes the parts of {@code accessHash}, as {@code setting=hash} with commas between them
- * @param isUnguarded whether {@code shardRequired} is off; false from an older broker
- * @param absentGateways the protocols for which it has no port, with commas between them; empty from an older broker
+ * @param isUnguarded whether {@code shardRequired} is off
+ * @param absentGateways the protocols for which it has no port, with commas between them
  */
 public record ShardRow(
         int shard,

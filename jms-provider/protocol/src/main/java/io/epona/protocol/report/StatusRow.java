@@ -125,7 +125,7 @@ public record StatusRow(
         @Metric(name = "background_job_failing", help = "1 while a background job, such as compaction, keeps failing")
         String failingJobs)
         implements Row {
-    /** The usage of heap, direct memory and sockets. A broker that predates budgets reports 0. */
+    /** The usage of heap, direct memory and sockets. */
     public record Budgets(
             @Metric(name = "heap_budget_used_bytes", help = "Estimated heap usage of the broker's state")
             long heapBudgetUsedBytes,

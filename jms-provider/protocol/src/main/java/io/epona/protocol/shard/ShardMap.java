@@ -249,13 +249,6 @@ public final class ShardMap {
         return ShardSets.lowest(~shards());
     }
 
-    /** Whether a shard of both maps has another address in this one. */
-    public boolean readdresses(ShardMap other) {
-        return addresses.entrySet().stream()
-                .anyMatch(
-                        each -> !each.getValue().equals(other.addresses.getOrDefault(each.getKey(), each.getValue())));
-    }
-
     /** Returns a copy with another deployment id, and the same version. */
     public ShardMap withId(long newId) {
         return new ShardMap(newId, version, addresses, rules);

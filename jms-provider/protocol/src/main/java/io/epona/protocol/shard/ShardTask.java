@@ -2,12 +2,12 @@ package io.epona.protocol.shard;
 
 /**
  * A drain or cancellation, which takes several moves or versions of the map. Shard 0 journals it, so that any client or
- * the supervisor can finish it. It is kept outside the map, which older builds must be able to parse. Frames and the
- * journal carry it as the text of {@code toString()}.
+ * the supervisor can finish it. It is kept outside the map. Frames and the journal carry it as the text of
+ * {@code toString()}.
  */
 public sealed interface ShardTask {
     /** Whether a change of the map completes this task, or contradicts it. */
-    boolean isEndedBy(ShardMap previous, ShardMap next);
+    boolean isEndedBy(ShardMap next);
 
     /** Describes it for an operator. */
     String describe();
@@ -41,19 +41,11 @@ public sealed interface ShardTask {
 
     /** Moves all slots off a shard, empties it, and removes it. */
     record Drain(int shard) implements ShardTask {
-        /**
-         * A drain ends when its shard is removed, when a move gives that shard slots, or when an older client cancels
-         * one of the drain's moves.
-         */
+        /** A drain ends when its shard is removed, or when a move gives that shard slots. */
         @Override
-        public boolean isEndedBy(ShardMap previous, ShardMap next) {
-            ShardRule before = previous.moving();
-            if (!next.addresses().containsKey(shard)) {
-                return true;
-            } else if (next.moving() != null) {
-                return ShardSets.contains(next.moving().targets(), shard);
-            }
-            return before != null && before.phase() == MovePhase.FENCED && ShardSets.contains(before.sources(), shard);
+        public boolean isEndedBy(ShardMap next) {
+            return !next.addresses().containsKey(shard)
+                    || next.moving() != null && ShardSets.contains(next.moving().targets(), shard);
         }
 
         @Override
@@ -87,7 +79,7 @@ public sealed interface ShardTask {
         }
 
         @Override
-        public boolean isEndedBy(ShardMap previous, ShardMap next) {
+        public boolean isEndedBy(ShardMap next) {
             ShardRule rule = next.ruleOf(destinations);
             boolean isMovingBack = rule.phase() != MovePhase.NONE && rule.finalShards() == initialShards;
             return !undoes(rule) && !isMovingBack;

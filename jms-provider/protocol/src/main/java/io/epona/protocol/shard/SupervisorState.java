@@ -23,7 +23,7 @@ public record SupervisorState(Kind kind, String cause) {
 
     /** The states of a supervisor. Only a connected one does all of its work. */
     public enum Kind {
-        /** The broker is embedded, or of an older build. */
+        /** The broker is embedded. */
         ABSENT,
         /** The first attempt has not ended. */
         CONNECTING,
@@ -41,10 +41,7 @@ public record SupervisorState(Kind kind, String cause) {
         cause = cause.substring(0, Math.min(cause.length(), MAX_CAUSE_LENGTH));
     }
 
-    /**
-     * Parses the text of {@link #toString}. An older shard reports none, and a kind of a later release counts as a
-     * failure.
-     */
+    /** Parses the text of {@link #toString}. A kind of a later release counts as a failure. */
     public static SupervisorState parse(String text) {
         String[] parts = text.split(SEPARATOR, 2);
         for (Kind kind : Kind.values()) {
@@ -52,7 +49,7 @@ public record SupervisorState(Kind kind, String cause) {
                 return new SupervisorState(kind, parts.length == 1 ? "" : parts[1]);
             }
         }
-        return text.isEmpty() ? ABSENT : new SupervisorState(Kind.FAILED, text);
+        return new SupervisorState(Kind.FAILED, text);
     }
 
     private static String label(Kind kind) {

@@ -2,7 +2,6 @@ package io.epona.server.cluster;
 
 import io.epona.broker.replica.ClusterView;
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.protocol.ErrorCode;
 import io.epona.protocol.report.MembershipRow;
 import io.epona.protocol.report.ReportType;
 import io.epona.server.monitor.ClusterReportReader;
@@ -16,23 +15,14 @@ import java.util.Optional;
 final class ClusterStatusQuery {
     private ClusterStatusQuery() {}
 
-    /** Empty for a single broker, and for a release that has no such report. */
+    /** Empty for a single broker. */
     static Optional<MembershipRow> membership(EponaAdmin admin) throws JMSException {
-        try {
-            return BrokerReports.list(admin, ReportType.MEMBERSHIP, "").stream().findFirst();
-        } catch (JMSException e) {
-            if (ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        return BrokerReports.list(admin, ReportType.MEMBERSHIP, "").stream().findFirst();
     }
 
     static ClusterView read(EponaAdmin admin) throws CommandFailedException, JMSException {
         return ClusterReportReader.read(admin)
-                .orElseThrow(() -> new CommandFailedException(
-                        CliExitCode.FAILED,
-                        "broker is not part of a cluster, or its release is too old to report on one",
-                        null));
+                .orElseThrow(
+                        () -> new CommandFailedException(CliExitCode.FAILED, "broker is not part of a cluster", null));
     }
 }

@@ -78,7 +78,7 @@ interface LeaderConnection extends AutoCloseable {
         }
 
         private <R extends Row> List<R> rows(ReportType<R> type) throws JMSException {
-            return BrokerReports.ifSupported(() -> BrokerReports.list(admin, type, ""));
+            return BrokerReports.list(admin, type, "");
         }
 
         @Override

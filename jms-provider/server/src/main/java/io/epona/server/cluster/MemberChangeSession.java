@@ -63,10 +63,8 @@ final class MemberChangeSession implements AutoCloseable {
 
     MembershipRow read() throws CommandFailedException, JMSException, IOException {
         MembershipRow state = leader.membership()
-                .orElseThrow(() -> new CommandFailedException(
-                        CliExitCode.FAILED,
-                        "broker is not part of a cluster, or its release is too old to change the members",
-                        null));
+                .orElseThrow(
+                        () -> new CommandFailedException(CliExitCode.FAILED, "broker is not part of a cluster", null));
         choice.requireChosen(addresses(state.members()));
         return state;
     }

@@ -74,11 +74,10 @@ public final class ReportPrinter<R extends Row> {
                 if (hasShards) {
                     cells.add(received.getOrDefault(ReportType.SHARD_COLUMN, NONE));
                 }
-                // An older broker reports no protocol.
                 String used = protocol.apply(row);
                 cells.add(used);
                 cells.replaceAll(cell -> cell.equals("") ? NONE : cell);
-                table.add(cells, !used.isEmpty() && !used.equals(NATIVE_PROTOCOL));
+                table.add(cells, !used.equals(NATIVE_PROTOCOL));
             });
             table.finish();
         }

@@ -194,7 +194,7 @@ public final class BrokerDefinitionsClient implements AutoCloseable {
     }
 
     private void create(Session session, DurableSubscriptionDefinition subscription) throws JMSException {
-        // A broker before wire protocol 16 would replace a subscription that has been created since the plan was made.
+        // The URL's replaceSubscriptions would replace a subscription that has been created since the plan was made.
         DurableSubscriptionInfo known = find(subscription.key());
         if (known != null && !definition(known).equals(subscription)) {
             throw new JMSException("subscription exists with another definition: " + subscription.describe());

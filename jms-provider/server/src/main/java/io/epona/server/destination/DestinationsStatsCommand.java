@@ -3,7 +3,6 @@ package io.epona.server.destination;
 import io.epona.jms.admin.DestinationInfo;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.SubscriptionInfo;
-import io.epona.protocol.ErrorCode;
 import io.epona.protocol.report.DestinationRow;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.row.Inline;
@@ -87,17 +86,9 @@ final class DestinationsStatsCommand implements Callable<Integer> {
      * Fetches the destination's row, with the limits in effect: from its properties, or else from the configuration.
      */
     private Optional<DestinationRow> report(EponaAdmin admin) throws JMSException {
-        try {
-            return BrokerReports.list(admin, ReportType.DESTINATIONS, destination).stream()
-                    .filter(row -> row.destination().equals(destination))
-                    .findFirst();
-        } catch (JMSException e) {
-            if (!ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())) {
-                throw e;
-            }
-            // An older broker has no limits.
-            return Optional.empty();
-        }
+        return BrokerReports.list(admin, ReportType.DESTINATIONS, destination).stream()
+                .filter(row -> row.destination().equals(destination))
+                .findFirst();
     }
 
     /** Returns the limits that are set. It is a map because {@code atLimit} follows whichever comes first. */

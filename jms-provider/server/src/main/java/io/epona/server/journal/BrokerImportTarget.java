@@ -113,7 +113,7 @@ final class BrokerImportTarget implements MessageImportTarget {
     @Override
     public void check(ExportFileSurvey survey, PrintWriter err)
             throws InvalidImportException, IOException, JMSException {
-        checkLength(survey.longest(!hasVersion(Protocol.IMPORTED_STAMP_VERSION)), session.messageLimit());
+        checkLength(survey.longest(), session.messageLimit());
         if (survey.lossOrigin().isPresent()) {
             checkPromotion(survey.lossOrigin().get());
         }
@@ -134,7 +134,6 @@ final class BrokerImportTarget implements MessageImportTarget {
                         + " into the directory of a stopped broker: problems=" + problems.size());
             }
         }
-        checkDuplicateIds(survey, current, err);
         exact = exactTargets(survey, current);
         if (exact != null && !mayAddress(survey, err)) {
             exact = null;
@@ -161,23 +160,17 @@ final class BrokerImportTarget implements MessageImportTarget {
 
     private void checkPromotion(LossOrigin origin) throws InvalidImportException, JMSException {
         try (EponaAdmin admin = login.connectAdmin()) {
-            for (PromotionRow site :
-                    BrokerReports.ifSupported(() -> BrokerReports.list(admin, ReportType.PROMOTION, ""))) {
+            for (PromotionRow site : BrokerReports.list(admin, ReportType.PROMOTION, "")) {
                 origin.checkMark(site);
             }
         }
     }
 
     /** The files of a loss report need no option. Returns null for plain sends. */
-    private ExactTargets exactTargets(ExportFileSurvey survey, BrokerDefinitions current)
-            throws InvalidImportException, JMSException {
-        boolean isSupported = hasVersion(Protocol.IMPORT_TARGETS_VERSION);
-        boolean isImplied = isSupported && survey.lossOrigin().isPresent() && !survey.isMessagesOnly();
+    private ExactTargets exactTargets(ExportFileSurvey survey, BrokerDefinitions current) throws JMSException {
+        boolean isImplied = survey.lossOrigin().isPresent() && !survey.isMessagesOnly();
         if (!wantsExactTargets && !isImplied) {
             return null;
-        } else if (!isSupported) {
-            throw new InvalidImportException("the broker is too old for --exact-targets; upgrade it, or import into"
-                    + " its directory while it is stopped");
         } else if (current != null) {
             return new ExactTargets(current, survey.state().definitions());
         }
@@ -200,29 +193,6 @@ final class BrokerImportTarget implements MessageImportTarget {
             }
             err.println("messages are sent like any others, because " + reason);
             return false;
-        }
-    }
-
-    private boolean hasVersion(int version) throws JMSException {
-        return session.shards().all().stream().allMatch(shard -> shard.protocolVersion() >= version);
-    }
-
-    /**
-     * Nobody can tell afterwards which messages an earlier broker has dropped, so this is fatal even for messages only.
-     */
-    private void checkDuplicateIds(ExportFileSurvey survey, BrokerDefinitions current, PrintWriter err)
-            throws InvalidImportException, IOException, JMSException {
-        boolean keepsAll = hasVersion(Protocol.IMPORT_VERSION);
-        long count = keepsAll ? 0 : OnlineImportDifferences.countDuplicateIds(survey, current);
-        if (count > 0) {
-            err.println(
-                    "difference: messages that repeat a duplicate id are dropped, but counted as imported: messagesWithIds="
-                            + count);
-            if (!allowsDifferences) {
-                throw new InvalidImportException(
-                        "the broker is too old to keep messages that repeat a duplicate id; upgrade"
-                                + " it, import into its directory while it is stopped, or accept that with --allow-differences");
-            }
         }
     }
 

@@ -108,7 +108,7 @@ final class ExactTargets {
             if (!isQueued(message)) {
                 continue;
             }
-            int required = address(entry, message).requiredLimit(false);
+            int required = address(entry, message).requiredLimit();
             BrokerImportTarget.checkLength(new ExportFileSurvey.Longest(required, reader.lineNumber()), messageLimit);
             List<SubscriptionKey> listed = listed(message);
             boolean areAllKnown = listed.isEmpty()

@@ -27,7 +27,6 @@ final class ExportFileSurvey {
     private Optional<LossOrigin> lossOrigin = Optional.empty();
     private long firstNumber;
     private Longest longest = new Longest(0, 0);
-    private Longest longestWithStamp = longest;
     private long messageCount;
     private long topicCount;
     private long redeliveredCount;
@@ -72,9 +71,8 @@ final class ExportFileSurvey {
         if (messageCount++ == 0) {
             firstNumber = message.history().number();
         }
-        if (!message.targets().isEmpty() && message.requiredLimit(true) > longest.requiredLimit()) {
-            longest = longest.max(message.requiredLimit(false), reader.lineNumber());
-            longestWithStamp = longestWithStamp.max(message.requiredLimit(true), reader.lineNumber());
+        if (!message.targets().isEmpty()) {
+            longest = longest.max(message.requiredLimit(), reader.lineNumber());
         }
         if (message.branch() != null) {
             sendingBranches.add(message.branch().xid());
@@ -149,8 +147,8 @@ final class ExportFileSurvey {
     }
 
     /** The queued message that requires the highest limit. */
-    Longest longest(boolean countsStamp) {
-        return countsStamp ? longestWithStamp : longest;
+    Longest longest() {
+        return longest;
     }
 
     /** The number of entries for messages in durable subscriptions. */

@@ -1,7 +1,6 @@
 package io.epona.server.journal;
 
 import io.epona.broker.destination.SubscriptionKey;
-import io.epona.broker.settings.DuplicateDetection;
 import io.epona.broker.settings.Route;
 import io.epona.tools.transfer.BrokerDefinitions;
 import io.epona.tools.transfer.ExportedBrokerState;
@@ -14,9 +13,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Finds what a client cannot reproduce of an export, before an import into a running broker changes anything. */
 final class OnlineImportDifferences {
@@ -98,29 +95,6 @@ final class OnlineImportDifferences {
                     countMisrouted(survey.file().newReader(), subscribers));
         }
         return found.differences;
-    }
-
-    /**
-     * Counts the messages that a broker before wire protocol 21 would check for duplicates.
-     *
-     * @param current the broker's definitions; null if they are unknown
-     */
-    static long countDuplicateIds(ExportFileSurvey survey, BrokerDefinitions current)
-            throws IOException, InvalidImportException {
-        Set<String> keys = new HashSet<>(Set.of(DuplicateDetection.DEFAULT.idKey()));
-        Stream.of(current, survey.state().definitions())
-                .filter(Objects::nonNull)
-                .flatMap(each -> each.destinations().values().stream())
-                .forEach(each -> keys.add(each.properties().get("duplicateIdKey")));
-        long count = 0;
-        ExportFileReader reader = survey.file().newReader();
-        for (Map<String, Object> entry = reader.nextMessage(); entry != null; entry = reader.nextMessage()) {
-            if (entry.get("properties") instanceof Map<?, ?> properties
-                    && properties.keySet().stream().anyMatch(keys::contains)) {
-                count++;
-            }
-        }
-        return count;
     }
 
     private void add(String difference, long count) {

@@ -16,28 +16,19 @@ public final class BrowsableQueueCheck {
         admin.forEachRow(ReportType.BROWSABLE_QUEUE.name(), queue, row -> {});
     }
 
-    /** Whether a browser is known to create the queue if it is missing, rather than fail. */
+    /** Whether a browser creates the queue if it is missing, rather than fails. */
     static boolean isCreatedByBrowser(EponaAdmin admin, String queue) throws JMSException {
-        try {
-            return BrokerReports.list(admin, ReportType.OWN_PERMISSIONS, "queue://" + queue).stream()
-                    .anyMatch(row -> row.isAllowed() && row.permission().equals(PermissionRow.AUTO_CREATE));
-        } catch (JMSException e) {
-            if (!ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())) {
-                throw e;
-            }
-            return false;
-        }
+        return BrokerReports.list(admin, ReportType.OWN_PERMISSIONS, "queue://" + queue).stream()
+                .anyMatch(row -> row.isAllowed() && row.permission().equals(PermissionRow.AUTO_CREATE));
     }
 
-    /** Whether the queue is known not to exist. Fails if the user may not browse it. */
+    /** Whether the queue does not exist. Fails if the user may not browse it. */
     static boolean isMissing(EponaAdmin admin, String queue) throws JMSException {
         try {
             require(admin, queue);
             return false;
         } catch (JMSException e) {
-            if (ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())) {
-                return false;
-            } else if (ErrorCode.NO_SUCH_DESTINATION.label().equals(e.getErrorCode())) {
+            if (ErrorCode.NO_SUCH_DESTINATION.label().equals(e.getErrorCode())) {
                 return true;
             }
             throw e;

@@ -1,7 +1,6 @@
 package io.epona.server.message;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.protocol.ErrorCode;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.text.TimeArgumentParser;
 import io.epona.server.shell.BrokerReports;
@@ -35,22 +34,16 @@ public final class HistorySearchArgument {
 
     /**
      * Returns the time from which the destination's history is complete, if a search from {@code from} begins before
-     * it. For {@code *} that is the latest of all visible destinations. Empty for a broker that cannot tell.
+     * it. For {@code *} that is the latest of all visible destinations.
      */
     public static Optional<Instant> gapUntil(EponaAdmin admin, String destination, String from, Instant now)
             throws JMSException {
         List<Long> startsMs = new ArrayList<>();
-        try {
-            BrokerReports.forEach(
-                    admin,
-                    ReportType.HISTORY_START,
-                    destination.equals("*") ? "" : destination,
-                    row -> startsMs.add(row.completeFromMs()));
-        } catch (JMSException e) {
-            if (!ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())) {
-                throw e;
-            }
-        }
+        BrokerReports.forEach(
+                admin,
+                ReportType.HISTORY_START,
+                destination.equals("*") ? "" : destination,
+                row -> startsMs.add(row.completeFromMs()));
         return startsMs.stream()
                 .max(Long::compare)
                 .filter(startMs -> startMs > time(from, now))

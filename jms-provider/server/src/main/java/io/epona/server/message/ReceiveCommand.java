@@ -2,7 +2,6 @@ package io.epona.server.message;
 
 import io.epona.jms.admin.DurableSubscriptionInfo;
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.protocol.ErrorCode;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationConnectionOptions;
@@ -140,7 +139,6 @@ public final class ReceiveCommand implements Callable<Integer> {
             return session.createDurableConsumer(topic, subscription, selector, false);
         } else if (!known.topic().equals(topic.getTopicName())
                 || selector != null && !selector.equals(known.selector())) {
-            // A broker before wire protocol 16 would replace the subscription, and drop its messages.
             throw new CommandFailedException(
                     CliExitCode.FAILED,
                     "subscription exists with another topic or selector, use those or 'epona subscriptions delete': "
@@ -153,15 +151,10 @@ public final class ReceiveCommand implements Callable<Integer> {
                 : session.createDurableConsumer(topic, subscription, known.selector(), known.isNoLocal());
     }
 
-    /** Returns null if there is none. An older broker cannot tell, which is accepted only without a selector. */
+    /** Returns null if there is none. */
     private DurableSubscriptionInfo findSubscription() throws CommandFailedException, JMSException, IOException {
         try (EponaAdmin admin = connection.connectAdmin()) {
             return admin.durableSubscriptions().find(Objects.requireNonNullElse(clientId, ""), subscription);
-        } catch (JMSException e) {
-            if (selector == null && ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())) {
-                return null;
-            }
-            throw e;
         }
     }
 }

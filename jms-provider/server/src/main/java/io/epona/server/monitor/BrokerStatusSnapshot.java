@@ -47,8 +47,7 @@ public record BrokerStatusSnapshot(
                 BrokerReports.list(shards, shard, ReportType.DESTINATIONS),
                 BrokerReports.list(shards, shard, ReportType.SLOW_CONSUMERS),
                 ClusterReportReader.of(BrokerReports.list(shards, shard, ReportType.CLUSTER)),
-                BrokerReports.ifSupported(() -> BrokerReports.list(shards, shard, ReportType.SITE)).stream()
-                        .findFirst());
+                BrokerReports.list(shards, shard, ReportType.SITE).stream().findFirst());
     }
 
     /** Reads the broker's status row, as received. Blocks. */
@@ -58,8 +57,7 @@ public record BrokerStatusSnapshot(
 
     /** Reads the status of the broker's site; empty if it has no second one. Blocks. */
     public static Optional<SiteRow> site(EponaAdmin admin) throws JMSException {
-        return BrokerReports.ifSupported(() -> BrokerReports.list(admin, ReportType.SITE, "")).stream()
-                .findFirst();
+        return BrokerReports.list(admin, ReportType.SITE, "").stream().findFirst();
     }
 
     public StatusRow status() {

@@ -16,9 +16,9 @@ import java.util.stream.Collectors;
 public final class ClusterReportReader {
     private ClusterReportReader() {}
 
-    /** Blocks. Empty for a single broker, and for a release that has no such report. */
+    /** Blocks. Empty for a single broker. */
     public static Optional<ClusterView> read(EponaAdmin admin) throws JMSException {
-        return of(BrokerReports.ifSupported(() -> BrokerReports.list(admin, ReportType.CLUSTER, "")));
+        return of(BrokerReports.list(admin, ReportType.CLUSTER, ""));
     }
 
     /** Empty without rows. */

@@ -229,7 +229,6 @@ public record HealthFinding(
         }
     }
 
-    /** Empty also for an older broker, which reports no budgets. */
     private static Optional<HealthFinding> nearBudget(String subject, Figure used, Figure budget, String remedy) {
         return budget.value() == 0 || used.value() < budget.value() * NEAR_BUDGET
                 ? Optional.empty()

@@ -91,8 +91,6 @@ record ShardHealthFindings(
     private void addAccess(List<HealthFinding> findings) {
         SortedMap<Integer, Long> hashes = new TreeMap<>();
         reports.forEach((shard, report) -> hashes.put(shard, report.accessHash()));
-        // An older shard does not report the hash.
-        hashes.values().removeIf(hash -> hash == 0);
         hashes.forEach((shard, hash) -> {
             if (!hash.equals(hashes.get(hashes.firstKey()))) {
                 findings.add(finding(

@@ -2,7 +2,6 @@ package io.epona.server.shell;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Shards;
-import io.epona.protocol.ErrorCode;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.row.Row;
 import jakarta.jms.JMSException;
@@ -36,25 +35,6 @@ public final class BrokerReports {
         List<R> rows = new ArrayList<>();
         shards.forEachRow(shard, type.name(), "", type.reading(rows::add));
         return rows;
-    }
-
-    /** Reads the rows of a report. */
-    @FunctionalInterface
-    public interface Query<R> {
-        /** Blocks. */
-        List<R> rows() throws JMSException;
-    }
-
-    /** Returns the rows of a query, or none if the broker's release lacks the report. */
-    public static <R> List<R> ifSupported(Query<R> query) throws JMSException {
-        try {
-            return query.rows();
-        } catch (JMSException e) {
-            if (ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())) {
-                return List.of();
-            }
-            throw e;
-        }
     }
 
     /** Returns all rows as received. */

@@ -2,7 +2,6 @@ package io.epona.server.subscription;
 
 import io.epona.jms.EponaJms;
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.protocol.ErrorCode;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
@@ -17,23 +16,9 @@ import jakarta.jms.Topic;
  */
 public record DurableSubscriptionRequest(
         String topic, String name, String clientId, boolean isShared, String from, String selector) {
-    /**
-     * Whether the client id and name are taken. {@link #create} accepts an equal subscription, and an older broker
-     * replaces any other.
-     */
+    /** Whether the client id and name are taken. {@link #create} accepts an equal subscription. */
     public boolean exists(EponaAdmin admin) throws JMSException {
-        try {
-            return admin.durableSubscriptions().find(clientId, name) != null;
-        } catch (JMSException e) {
-            if (!ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())) {
-                throw e;
-            }
-            // An older broker lists subscriptions only by topic.
-            return admin.topic(topic) != null
-                    && admin.subscriptions(topic).stream()
-                            .anyMatch(each ->
-                                    each.name().equals(name) && each.clientId().equals(clientId));
-        }
+        return admin.durableSubscriptions().find(clientId, name) != null;
     }
 
     /** Creates the subscription. The connection must be unused, so that its client ID can be set. */

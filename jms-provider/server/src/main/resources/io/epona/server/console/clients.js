@@ -19,8 +19,7 @@ function connectionState(row) {
 
 const destinationColumn = { title: "Destination", name: true, show: (row) => link(row.destination) };
 
-// A shard of an older build reports no protocol.
-const protocolColumn = { title: "Protocol", show: (row) => row.protocol ?? "epona" };
+const protocolColumn = { title: "Protocol", show: (row) => row.protocol };
 
 const deliveryColumns = [
     { title: "Selector", name: true, show: (row) => row.selector ? h("code", {}, row.selector) : "–" },
@@ -73,8 +72,7 @@ export function clients() {
     return { root, refresh: async () => {
         const connections = await callApi("connections");
         const consumers = await callApi("consumers");
-        // A shard of an older build has no such report.
-        const quotas = (await callApi("quotas").catch((error) => error.status === 400 ? { rows: [] } : Promise.reject(error))).rows;
+        const quotas = (await callApi("quotas")).rows;
         const slow = consumers.rows.filter((row) => row.slow);
         render(root,
             h("h1", {}, "Clients"),

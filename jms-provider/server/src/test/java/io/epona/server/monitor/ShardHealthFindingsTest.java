@@ -35,8 +35,8 @@ class ShardHealthFindingsTest {
     }
 
     @Test
-    void shouldOnlyWarnOfAnOlderShardThatHasNoSupervisor() {
-        ShardHealthFindings health = withSecondShard(Map.of());
+    void shouldOnlyWarnOfAShardThatHasNoSupervisor() {
+        ShardHealthFindings health = withSecondShard(Map.of("supervisor", "absent"));
 
         assertEquals(List.of(), health.findings());
         assertEquals(

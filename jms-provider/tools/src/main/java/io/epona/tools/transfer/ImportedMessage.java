@@ -73,14 +73,12 @@ public record ImportedMessage(
     /**
      * The lowest message limit under which a client may send it. The broker's properties can take a stored message
      * beyond the limit under which it was sent.
-     *
-     * @param countsStamp whether the broker is too old to exempt the sender's stamp
      */
-    public int requiredLimit(boolean countsStamp) {
+    public int requiredLimit() {
         EncodedMessage headers = headers();
         int length = MessageCompression.plainLength(headers.buffer(), 0, encoded.length)
                 - DuplicateIdProperties.trailLength(headers, new ValueReader());
-        return countsStamp ? length : length - SenderStamper.allowance(headers);
+        return length - SenderStamper.allowance(headers);
     }
 
     /** Whether it is too long to be stored in one record. */

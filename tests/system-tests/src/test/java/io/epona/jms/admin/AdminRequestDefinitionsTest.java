@@ -173,8 +173,8 @@ class AdminRequestDefinitionsTest extends JmsTest {
         for (AdminRequest<?> request : requests()) {
             String since = frameOf(request).getAttribute("sinceVersion");
             assertEquals(
-                    since.isEmpty() ? Protocol.MIN_VERSION : Integer.parseInt(since),
-                    request.minVersion().version(),
+                    since.isEmpty() ? Protocol.MIN_VERSION : Math.max(Protocol.MIN_VERSION, Integer.parseInt(since)),
+                    request.minVersion(),
                     request.description());
         }
     }

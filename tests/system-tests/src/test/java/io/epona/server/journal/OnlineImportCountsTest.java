@@ -12,7 +12,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.protocol.Protocol;
 import io.epona.server.cli.CliProcess;
 import io.epona.server.cli.CliResult;
 import io.epona.system.proxy.SlowLink;
@@ -98,22 +97,6 @@ class OnlineImportCountsTest {
     }
 
     @Test
-    void shouldImportNoIdsIntoABrokerThatWouldDropThemUnlessThatIsAllowed() throws Exception {
-        String file = export(2, i -> message("queue://dead", "id-" + i, ""));
-        try (SlowLink old =
-                new SlowLink(URI.create(broker.uri()).getPort(), Protocol.IMPORT_VERSION - 1, SlowLink.UNLIMITED)) {
-            String uri = "epona://127.0.0.1:" + old.port();
-
-            assertResult(1, "too old to keep messages that repeat a duplicate id", importInto(uri, file));
-            assertResult(1, "imported=0", importInto(uri, file, "--messages-only"));
-            assertResult(0, "messagesWithIds=2", importInto(uri, file, "--allow-differences"));
-            assertResult(0, "imported=1", importInto(uri, export(1, i -> message("queue://dead", null, ""))));
-        }
-
-        assertEquals(3, admin.queue("dead").messages());
-    }
-
-    @Test
     void shouldLeaveOutTopicMessagesThatNoDurableSubscriptionReceives() throws Exception {
         try (JMSContext context = new EponaConnectionFactory(broker.uri()).createContext()) {
             context.createSharedDurableConsumer(context.createTopic("news"), "some", ID + " = 'id-0'");
@@ -184,7 +167,7 @@ class OnlineImportCountsTest {
 
     /** Returns the line to resume at. */
     private String interruptImport(String file) throws Exception {
-        try (SlowLink link = new SlowLink(URI.create(broker.uri()).getPort(), Protocol.VERSION, 40_000);
+        try (SlowLink link = new SlowLink(URI.create(broker.uri()).getPort(), 40_000);
                 CliProcess process =
                         CliProcess.start("journal", "import", "--url", "epona://127.0.0.1:" + link.port())) {
             process.write(file);

@@ -4,10 +4,8 @@ import static io.epona.server.site.ConfiguredSite.assertOutcome;
 import static io.epona.server.site.ConfiguredSite.await;
 import static io.epona.server.site.ConfiguredSite.awaitProgress;
 import static io.epona.server.site.ConfiguredSite.factory;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epona.demo.LedgerLoad;
-import io.epona.protocol.Protocol;
 import io.epona.system.release.ReleasedBuild;
 import io.epona.testing.Extended;
 import java.nio.file.Path;
@@ -20,7 +18,6 @@ class SiteUpgradeSystemTest {
     @Test
     void shouldUpgradeTheStandbyAndThenThePrimaryUnderLoad(@TempDir Path directory) throws Exception {
         ReleasedBuild release = ReleasedBuild.assumeGiven();
-        assumeTrue(release.wireVersion() >= Protocol.SITE_EPOCH_VERSION, "the release has no standby sites");
         try (ConfiguredSite east = new ConfiguredSite(directory, "east");
                 ConfiguredSite west = new ConfiguredSite(directory, "west")) {
             east.set("site.partner", west.address()).startProcess(release.jvmOptions());

@@ -20,7 +20,6 @@ final class FaultPlan {
 
     /** The short trial has one fault for each of these. */
     private static final List<String> SHORT = List.of(
-            "released-client",
             "clock-boot",
             "stuck-idle",
             "pause-leader",

@@ -18,7 +18,6 @@ import io.epona.jms.admin.HandoverSteps;
 import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.admin.ShardStatus;
 import io.epona.protocol.EponaUri;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.wire.TransferOutcome;
 import io.epona.server.cli.CliProcess;
@@ -231,26 +230,12 @@ class HandoverFaultSystemTest {
             int sent = 0;
             for (int target : List.of(1, 0)) {
                 send(first.uri(), sent, sent + COUNT, 1);
-                if (release.wireVersion() < Protocol.HANDOVER_VERSION) {
-                    moveOnceConsumed(target, sent);
-                } else {
-                    moveWithHandover(target, sent);
-                }
+                moveWithHandover(target, sent);
                 sent += 2 * COUNT;
             }
             admin.shards().drain(1, PATIENT);
             assertEquals(List.of(0L), counts(admin));
         }
-    }
-
-    private void moveOnceConsumed(int target, int from) throws Exception {
-        awaitBlocked("has earlier messages", () -> admin.shards().move(RULE, List.of(target), false, IMPATIENT));
-        send(first.uri(), from + COUNT, from + 2 * COUNT, 1);
-
-        assertEquals(List.of((long) COUNT, (long) COUNT), counts(admin));
-        assertEquals(range(from, from + COUNT), receive(first.uri(), COUNT));
-        admin.shards().resume(PATIENT);
-        assertEquals(range(from + COUNT, from + 2 * COUNT), receive(first.uri(), COUNT));
     }
 
     private void moveWithHandover(int target, int from) throws Exception {
@@ -288,21 +273,16 @@ class HandoverFaultSystemTest {
     @Test
     void shouldCancelAndDrainIfShard0HasTheEarlierRelease() throws Exception {
         ReleasedBuild release = ReleasedBuild.assumeGiven();
-        List<String> lines = new ArrayList<>();
-        MoveOptions reporting = new MoveOptions(PATIENT.timeout(), false, lines::add);
         try (CliProcess old = start(release, 0);
                 EponaAdmin viaOld = EponaAdmin.connect(old.awaitReady())) {
             viaOld.shards().add(first.uri(), PATIENT);
             HandoverSteps.assign(viaOld, RULE, 1);
 
-            assertEquals(List.of(0), viaOld.shards().cancel(reporting).shards());
+            assertEquals(List.of(0), viaOld.shards().cancel(PATIENT).shards());
             viaOld.shards().move(RULE, List.of(1), false, PATIENT);
-            viaOld.shards().drain(1, reporting);
+            viaOld.shards().drain(1, PATIENT);
 
             assertEquals(List.of(0L), counts(viaOld));
-            boolean isUnrecorded = release.wireVersion() < Protocol.SHARD_TASK_VERSION;
-            assertEquals(isUnrecorded, lines.toString().contains("do not repeat cancel"), lines::toString);
-            assertEquals(isUnrecorded, lines.toString().contains("too old to finish the drain"), lines::toString);
         }
     }
 }

@@ -2,10 +2,7 @@ package io.epona.system.fault;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.demo.LedgerLoad;
-import io.epona.demo.ReleasedClient;
 import io.epona.system.fault.Fault.Needs;
-import io.epona.system.model.ModelBroker;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,7 +24,6 @@ final class ProcessFaults {
                 KILL_LEADER,
                 new Fault("kill-follower", Needs.PROCESSES, rig -> kill(rig, rig.follower())),
                 new Fault("kill-all", Needs.PROCESSES, rig -> killAll(rig, down -> {})),
-                new Fault("released-client", Needs.PROCESSES, ProcessFaults::killLeaderOfReleasedClient),
                 new Fault("terminate", Needs.PROCESSES, ProcessFaults::terminate),
                 new Fault("pause-short", Needs.PROCESSES, ProcessFaults::pauseAroundTimeout),
                 new Fault("pause-leader", Needs.PROCESSES, rig -> pause(rig, rig.leader(), 0)),
@@ -69,18 +65,6 @@ final class ProcessFaults {
                     () -> node + " had " + committed + ": " + status);
             return status.term() >= 0;
         });
-    }
-
-    private static void killLeaderOfReleasedClient(FaultTestCluster rig) throws Exception {
-        try (ReleasedClient client = ReleasedClient.first(rig.directory)) {
-            LedgerLoad load =
-                    new LedgerLoad(client.factory(rig.cluster.uri()), ModelBroker.FOREIGN_PREFIX + "released.");
-            rig.cluster.await("released clients make progress", load.progress());
-            rig.leader().kill();
-            rig.cluster.await("released clients have failed over", load.progress());
-            rig.leader().start();
-            load.finish();
-        }
     }
 
     private static void terminate(FaultTestCluster rig) throws Exception {

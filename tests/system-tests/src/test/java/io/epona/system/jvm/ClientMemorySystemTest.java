@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.EponaBroker;
 import io.epona.harness.Jdk;
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.TlsFiles;
 import io.epona.server.cli.CliProcess;
@@ -66,7 +65,7 @@ class ClientMemorySystemTest {
     private static void run(EponaBroker broker, UnaryOperator<String> secure) throws Exception {
         List<String> options = new ArrayList<>(Jdk.jitOptions());
         options.addAll(List.of("-Xmx160m", ProductionConditions.CLIENT_DIRECT_MEMORY));
-        try (SlowLink link = new SlowLink(broker.port(), Protocol.VERSION, 100_000);
+        try (SlowLink link = new SlowLink(broker.port(), 100_000);
                 CliProcess application = CliProcess.startJvm(
                         options,
                         Application.class.getName(),

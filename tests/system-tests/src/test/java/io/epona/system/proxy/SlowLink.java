@@ -1,7 +1,5 @@
 package io.epona.system.proxy;
 
-import io.epona.protocol.Protocol;
-import io.epona.protocol.wire.HelloEncoder;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,20 +18,14 @@ import java.util.concurrent.locks.LockSupport;
 public final class SlowLink implements AutoCloseable {
     public static final long UNLIMITED = Long.MAX_VALUE;
 
-    private static final int VERSION_OFFSET =
-            Protocol.LENGTH_PREFIX + Protocol.HEADER_LENGTH + HelloEncoder.protocolVersionEncodingOffset();
-
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final AtomicLong carriedBytes = new AtomicLong();
     private final int brokerPort;
-    private final int version;
     private volatile long bytesPerSecond;
 
-    /** @param version the protocol version of each socket's first connection */
-    public SlowLink(int brokerPort, int version, long bytesPerSecond) throws IOException {
+    public SlowLink(int brokerPort, long bytesPerSecond) throws IOException {
         this.brokerPort = brokerPort;
-        this.version = version;
         this.bytesPerSecond = bytesPerSecond;
         start(this::accept, server);
     }
@@ -86,17 +78,8 @@ public final class SlowLink implements AutoCloseable {
             broker.setReceiveBufferSize(64 * 1024);
             broker.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), brokerPort));
             start(() -> carry(broker, client), client);
-            start(() -> carryWithVersion(client, broker), broker);
+            start(() -> carry(client, broker), broker);
         }
-    }
-
-    private void carryWithVersion(Socket client, Socket broker) throws IOException {
-        byte[] hello = client.getInputStream().readNBytes(VERSION_OFFSET + 1);
-        if (version != Protocol.VERSION && hello.length > VERSION_OFFSET) {
-            hello[VERSION_OFFSET] = (byte) version;
-        }
-        broker.getOutputStream().write(hello);
-        carry(client, broker);
     }
 
     private void carry(Socket from, Socket to) throws IOException {

@@ -8,7 +8,6 @@ import io.epona.broker.BrokerStartException;
 import io.epona.broker.EponaBroker;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationSettings;
-import io.epona.demo.ReleasedClient;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.server.cli.CliResult;
 import jakarta.jms.ConnectionFactory;
@@ -84,16 +83,6 @@ class CompressionTest {
 
     private static long count(List<String> lines, String part) {
         return lines.stream().filter(line -> line.contains(part)).count();
-    }
-
-    @Test
-    void shouldServeTheClientOfTheFirstRelease() throws Exception {
-        try (EponaBroker broker = start("data");
-                ReleasedClient released = ReleasedClient.first(directory)) {
-            sendAll(broker);
-
-            assertReceivesAll(released.factory(broker.uri()));
-        }
     }
 
     @Test

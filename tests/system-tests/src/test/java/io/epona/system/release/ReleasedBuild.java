@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The server of an earlier build, with the versions that its own classes state. */
-public record ReleasedBuild(List<Path> jars, int wireVersion, int effectsVersion) {
+/** The server of an earlier build, with the effects version that its own classes state. */
+public record ReleasedBuild(List<Path> jars, int effectsVersion) {
     /**
      * Returns the build that {@code epona.upgradeFrom} names, or skips the test. The property names the directory of
      * the server's jar, with the others beside it or in {@code lib}.
@@ -29,12 +29,8 @@ public record ReleasedBuild(List<Path> jars, int wireVersion, int effectsVersion
         }
         assertFalse(jars.isEmpty(), "no jars: epona.upgradeFrom=" + directory);
         try (ReleasedClient classes = new ReleasedClient(jars)) {
-            Class<?> protocol = classes.loadClass("io.epona.protocol.Protocol");
             Class<?> effects = classes.loadClass("io.epona.broker.effects.MessageHeaderEncoder");
-            return new ReleasedBuild(
-                    jars,
-                    protocol.getField("VERSION").getInt(null),
-                    effects.getField("SCHEMA_VERSION").getInt(null));
+            return new ReleasedBuild(jars, effects.getField("SCHEMA_VERSION").getInt(null));
         }
     }
 

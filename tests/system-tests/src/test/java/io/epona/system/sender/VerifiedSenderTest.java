@@ -9,10 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
 import io.epona.broker.settings.Limits;
-import io.epona.demo.ReleasedClient;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.message.EponaMessage;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.wire.WelcomeDecoder;
+import io.epona.system.proxy.FrameProxy;
 import io.epona.testing.Extended;
 import io.epona.testing.production.Login;
 import jakarta.jms.Connection;
@@ -51,10 +52,18 @@ class VerifiedSenderTest extends VerifyingBrokerTest {
         return Collections.list(names).stream().map(String.class::cast).toList();
     }
 
-    /** A session of the oldest client, for bob. */
-    private Session olderSession() throws Exception {
-        ReleasedClient client = closedLater(ReleasedClient.first(directory));
-        Connection connection = closedLater(client.factory(broker.uri()).createConnection("bob", Login.PASSWORD));
+    /** A session for bob, whose client does not learn that the broker verifies senders. */
+    private Session unawareSession() throws Exception {
+        FrameProxy proxy = closedLater(new FrameProxy(broker.port()));
+        proxy.rule((isToBroker, template, frame) -> {
+            if (template == WelcomeDecoder.TEMPLATE_ID) {
+                int body = Protocol.LENGTH_PREFIX + Protocol.HEADER_LENGTH;
+                frame.put(body + WelcomeDecoder.verifiesSenderEncodingOffset(), (byte) 0);
+            }
+            return frame.limit();
+        });
+        Connection connection =
+                closedLater(new EponaConnectionFactory(proxy.uri()).createConnection("bob", Login.PASSWORD));
         connection.start();
         return connection.createSession();
     }
@@ -264,10 +273,10 @@ class VerifiedSenderTest extends VerifyingBrokerTest {
     }
 
     @Test
-    void shouldStampForwardAndRejectForAnOlderClient() throws Exception {
+    void shouldStampForwardAndRejectForAClientThatCopiesAllProperties() throws Exception {
         storeClaimOfRoot();
         connect("alice").createProducer().send(BILLS, "text");
-        Session session = olderSession();
+        Session session = unawareSession();
         MessageProducer producer = session.createProducer(session.createQueue("orders"));
         MessageConsumer consumer = session.createConsumer(session.createQueue("bills"));
         Message forged = consumer.receive(TIMEOUT_MS);
@@ -286,7 +295,7 @@ class VerifiedSenderTest extends VerifyingBrokerTest {
     @Test
     void shouldCorrectAForgeryWhoseSenderAwaitsNoOutcome() throws Exception {
         storeClaimOfRoot();
-        Session session = olderSession();
+        Session session = unawareSession();
         Message forged = session.createConsumer(session.createQueue("bills")).receive(TIMEOUT_MS);
         MessageProducer producer = session.createProducer(session.createQueue("orders"));
         producer.setDeliveryMode(DeliveryMode.NON_PERSISTENT);

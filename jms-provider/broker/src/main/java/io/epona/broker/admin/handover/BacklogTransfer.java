@@ -168,10 +168,8 @@ record BacklogTransfer(
         }
         QueueName queue = new QueueName(transfer.destination(), isTopic, transfer.clientId(), transfer.subscription());
         List<UUID> ids = readIds(transfer, transfer.duplicateIdsLength());
-        // An older source sends no such field.
-        int length = transfer.undecidedIdsLength();
         return new BacklogTransfer(
-                scope, queue, entries, schedule, ids, length == 0 ? List.of() : readIds(transfer, length));
+                scope, queue, entries, schedule, ids, readIds(transfer, transfer.undecidedIdsLength()));
     }
 
     private static List<UUID> readIds(BacklogTransferDecoder transfer, int length) {

@@ -5,7 +5,6 @@ import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.delivery.ArrivingKeyHold;
 import io.epona.broker.destination.delivery.MovingKeys;
 import io.epona.broker.message.queue.MessageQueue;
-import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.session.BrokerConnection;
 import io.epona.broker.session.ShardConnections;
@@ -173,27 +172,6 @@ public final class OpenWork {
                         "transaction", sends.transaction() + " " + ShardBacklogReport.name(sends.queue())));
             }
         }
-        queuesOf(rule).forEach((queue, receivers) -> {
-            for (Receiver receiver : receivers) {
-                if (queue.hasCompetingConsumers() && keepsPrefetched(receiver)) {
-                    String message = " message=" + receiver.consumer().oldestMessageNumber();
-                    rows.add(new ShardBacklogRow(
-                            "consumer", ShardBacklogReport.name(queue) + " " + receiver.connection() + message));
-                }
-            }
-        });
         return rows;
-    }
-
-    /**
-     * Whether a consumer belongs to an older client and has messages in flight. Such a client cannot return prefetched
-     * messages, and would deliver the target's later messages before them.
-     */
-    private static boolean keepsPrefetched(Receiver receiver) {
-        QueueConsumer consumer = receiver.consumer();
-        return receiver.isOpen()
-                && receiver.isRouting()
-                && !consumer.demand().isRecallable()
-                && consumer.inFlightCount() > 0;
     }
 }

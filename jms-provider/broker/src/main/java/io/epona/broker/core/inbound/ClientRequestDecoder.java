@@ -123,7 +123,7 @@ public final class ClientRequestDecoder {
             case ConsumerCreditDecoder.TEMPLATE_ID ->
                 addCredit(connection, consumerCredit.wrap(buffer, body, blockLength, version));
             case OpenSessionDecoder.TEMPLATE_ID ->
-                openSession(connection, openSession.wrap(buffer, body, blockLength, version), blockLength);
+                openSession(connection, openSession.wrap(buffer, body, blockLength, version));
             case CloseSessionDecoder.TEMPLATE_ID -> {
                 closeSession.wrap(buffer, body, blockLength, version);
                 connection.closeSession(closeSession.request(), (int) closeSession.session());
@@ -170,21 +170,16 @@ public final class ClientRequestDecoder {
         }
     }
 
-    private void openSession(BrokerConnection connection, OpenSessionDecoder frame, int blockLength) {
+    private void openSession(BrokerConnection connection, OpenSessionDecoder frame) {
         long sendTimeoutMs = frame.sendTimeoutMs();
-        long lastSequenceBeforeRestart =
-                blockLength < OpenSessionDecoder.earlyEncodingOffset() ? 0 : frame.lastSequenceBeforeRestart();
-        if (lastSequenceBeforeRestart > 0) {
-            connection.checkMayResumeWork();
-        }
         try {
             connection.openSession(
                     frame.request(),
                     (int) frame.session(),
                     nonZero(frame.producerId()),
                     sendTimeoutMs == OpenSessionDecoder.sendTimeoutMsNullValue() ? -1 : sendTimeoutMs,
-                    lastSequenceBeforeRestart,
-                    blockLength > OpenSessionDecoder.earlyEncodingOffset() && frame.early() == 1);
+                    frame.lastSequenceBeforeRestart(),
+                    frame.early() == 1);
         } catch (RequestRejectedException e) {
             responses.reject(connection, frame.request(), e);
         }
@@ -280,8 +275,7 @@ public final class ClientRequestDecoder {
         boolean isResumed = frame.flags().resumed();
         boolean isInUse = isResumed && frame.unconfirmed() != 1;
         long nextDeliveryId = frame.nextDeliveryId();
-        boolean namesAll = frame.heldMore() == OpenConsumerDecoder.heldMoreNullValue();
-        long more = namesAll ? 0 : frame.heldMore();
+        long more = frame.heldMore();
         List<ConsumerRequestHandler.Claim> held = new ArrayList<>();
         OpenConsumerDecoder.HeldDecoder deliveries = frame.held();
         checkHeldCount(deliveries.count());

@@ -272,7 +272,7 @@ public final class ClientSocketHandler {
     private void onHello(HandshakeDecoder.Hello hello) {
         User user = authenticator.user(hello.id());
         int version = Math.min(Protocol.VERSION, hello.protocolVersion());
-        announcePromotion(version);
+        announcePromotion();
         ShardMembership shards = sendDestinations.shards();
         HandshakeDecoder.Routing routing = hello.routing();
         if (routing != null && routing.mapId() != 0) {
@@ -281,16 +281,13 @@ public final class ClientSocketHandler {
                 shards.onClaimed();
             }
             ShardAccess.requireShard(shards, routing.mapId(), routing.shard(), routing.mapVersion());
-            if (ShardAccess.cannotFollow(shards, hello.protocolVersion(), routing.mapVersion())) {
-                throw new ProtocolViolationException(ErrorCode.CLOSED_BY_ADMINISTRATOR, ShardAccess.CANNOT_FOLLOW);
-            }
         }
 
         int wantedMs = (int) Math.min(settings.maxHeartbeatMs(), hello.heartbeatMs());
 
         try {
             ConnectionRegistry.AdmittedConnection admission = acceptor.connections()
-                    .admit(socket, user, hello.id(), hello.clientId(), hello.name(), hello.isResuming(), version);
+                    .admit(socket, user, hello.id(), hello.clientId(), hello.name(), hello.isResuming());
             transitionTo(State.OPEN);
             acceptor.onHandshakeEnded(this);
             if (access.users().isConfigured()) {
@@ -299,17 +296,12 @@ public final class ClientSocketHandler {
             timer.cancel();
             connection = admission.connection();
             connection.setProtocolVersion(version);
-            socket.setProtocolVersion(version);
-            boolean isShardLink = routing != null && routing.mapId() != 0;
-            acceptor.connections().promotions().onHello(hello.id(), version, hello.isResuming(), isShardLink);
-            connection.authorizer().shards().setRouting(routing != null, version);
+            connection.authorizer().shards().setRouting(routing != null);
             heartbeatMs = Math.max(MIN_HEARTBEAT_MS, wantedMs);
             lastSentNs = loop.nanoTime();
             scheduleHeartbeat();
             socket.onHandshakeComplete(Protocol.maxFrameLength(settings.limits().messageSize()));
-            if (version >= Protocol.FRAGMENT_VERSION) {
-                socket.enableFragments(connection.consumers()::sessionOf);
-            }
+            socket.enableFragments(connection.consumers()::sessionOf);
             welcome(version, admission.isResumed() && connection.hasBeenUp(), routing != null);
         } catch (RequestRejectedException e) {
             throw new ProtocolViolationException(e.code(), e.getMessage());
@@ -317,9 +309,9 @@ public final class ClientSocketHandler {
     }
 
     /** Precedes the check of the client's map, which rejects one that only the old site had. */
-    private void announcePromotion(int version) {
-        ShardPromotion promotion = acceptor.connections().promotions().shardPromotion();
-        if (promotion.exists() && version >= Protocol.SITE_EPOCH_VERSION && !socket.isGateway()) {
+    private void announcePromotion() {
+        ShardPromotion promotion = acceptor.connections().site().cutState().promotion();
+        if (promotion.exists() && !socket.isGateway()) {
             frames.shardsPromoted(socket, promotion);
         }
     }
@@ -358,7 +350,7 @@ public final class ClientSocketHandler {
                         hasMap,
                         settings.limits().messageSize(),
                         access.users().verifiesSenders(),
-                        acceptor.connections().promotions().siteState(),
+                        acceptor.connections().site().state(),
                         connection.permits().grant(),
                         settings.xa().producerRetentionMs(),
                         connection.quotas().isCounted(),

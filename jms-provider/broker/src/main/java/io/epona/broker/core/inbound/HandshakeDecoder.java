@@ -92,9 +92,8 @@ final class HandshakeDecoder {
     private static Hello decode(HelloDecoder frame) {
         checkProtocol(frame.magic(), frame.protocolVersion());
         ConnectionId id = new ConnectionId(frame.connectionIdHigh(), frame.connectionIdLow());
-        Routing routing = frame.protocolVersion() >= Protocol.SHARD_VERSION && frame.routes() == 1
-                ? new Routing(frame.shardMapId(), frame.shard(), frame.shardMapVersion())
-                : null;
+        Routing routing =
+                frame.routes() == 1 ? new Routing(frame.shardMapId(), frame.shard(), frame.shardMapVersion()) : null;
         return new Hello(
                 frame.protocolVersion(),
                 id,
@@ -118,7 +117,8 @@ final class HandshakeDecoder {
         if (version < Protocol.MIN_VERSION) {
             throw new ProtocolViolationException(
                     ErrorCode.UNSUPPORTED_VERSION,
-                    "protocol version too old: version=" + version + " oldest=" + Protocol.MIN_VERSION);
+                    "client is too old for this broker, upgrade the client library: protocolVersion=" + version
+                            + " supported=" + Protocol.MIN_VERSION + "-" + Protocol.VERSION);
         }
     }
 }

@@ -89,11 +89,9 @@ public final class XaRequestDecoder {
         requests.start(connection, session, request, requested);
     }
 
-    /** Null if the fields are 0, or absent as before version 20. */
+    /** Null if the fields are 0. */
     private static XaBranch.XaBranchPart firstPart(long producerId, long number) {
-        return number == 0 || number == StartBranchDecoder.firstPartNullValue()
-                ? null
-                : new XaBranch.XaBranchPart(producerId, (int) number);
+        return number == 0 ? null : new XaBranch.XaBranchPart(producerId, (int) number);
     }
 
     private static BranchXid xid(int formatId, byte[] globalId, byte[] qualifier) {

@@ -36,8 +36,8 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
 
     private ClientSocketHandler handler;
 
-    /** 0 before the handshake, and for a gateway, whose clients have no cross-shard work. */
-    private int protocolVersion;
+    /** False before the handshake, and for a gateway, whose clients have no cross-shard work. */
+    private boolean isNativeClient;
 
     private long sentCutToken;
     private long heldCutToken;
@@ -143,7 +143,7 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
             CutTokenFrames.write(CutTokenFrames.BEYOND_SEAL, link);
         }
         long token = transport.cutToken();
-        if (token != 0 && token != sentCutToken && protocolVersion >= Protocol.SITE_EPOCH_VERSION) {
+        if (token != 0 && token != sentCutToken && isNativeClient) {
             sentCutToken = token;
             CutTokenFrames.write(token, link);
         }
@@ -165,13 +165,6 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
     }
 
     @Override
-    public void setProtocolVersion(int version) {
-        protocolVersion = isGateway() ? 0 : version;
-        isSealTokenDue = protocolVersion >= Protocol.SEAL_TOKEN_VERSION
-                && transport.core().isBeyondSeal();
-    }
-
-    @Override
     public void holdUntilCutEnds() {
         heldCutToken = transport.cutToken();
     }
@@ -181,9 +174,8 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
         transport.core().onExposed();
     }
 
-    /** A client that is too old to forward tokens waits for every cut. */
     boolean awaitsCut(long token) {
-        return token == heldCutToken || protocolVersion != 0 && protocolVersion < Protocol.SITE_EPOCH_VERSION;
+        return token == heldCutToken;
     }
 
     /** Resumes deliveries if they were paused and the socket is writable again. */
@@ -234,6 +226,8 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
     @Override
     public void onHandshakeComplete(int maxFrameLength) {
         link.setMaxFrameLength(maxFrameLength);
+        isNativeClient = !isGateway();
+        isSealTokenDue = isNativeClient && transport.core().isBeyondSeal();
     }
 
     @Override
@@ -327,16 +321,13 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
 
     @Override
     public void onFramesEnd() {
-        if (protocolVersion != 0 && protocolVersion < Protocol.SEAL_TOKEN_VERSION) {
-            onExposed();
-        }
         transport.requestCycle();
     }
 
     /** A heartbeat reveals no state, so it passes the frames that are held. */
     @Override
     public boolean trySendHeartbeat() {
-        boolean isExpected = protocolVersion >= Protocol.PROMPT_HEARTBEAT_VERSION && transport.isRunning();
+        boolean isExpected = isNativeClient && transport.isRunning();
         if (isExpected) {
             PromptHeartbeats.write(link);
             handler.onSent();

@@ -15,7 +15,6 @@ public final class ConsumerProgress {
     private final long countAtOpen;
     private final boolean isOfGateway;
     private long highestSettledId;
-    private int leftCount;
     private boolean hasSettled;
 
     // The delivery at which the consumer has timed out, and how that is requeued. The cause is null before a timeout.
@@ -46,7 +45,6 @@ public final class ConsumerProgress {
         if (inFlightBefore > inFlightAfter) {
             session.count += inFlightBefore - inFlightAfter;
             highestSettledId = Math.max(highestSettledId, lastId);
-            leftCount = inFlightAfter;
             hasSettled = true;
         }
     }
@@ -69,11 +67,6 @@ public final class ConsumerProgress {
 
     public boolean isTimedOut() {
         return ofOverdue != null;
-    }
-
-    /** How many deliveries were still in flight after the consumer's last settlement. */
-    public int leftCount() {
-        return leftCount;
     }
 
     /** Why the oldest delivery that the consumer has left unsettled is requeued. */

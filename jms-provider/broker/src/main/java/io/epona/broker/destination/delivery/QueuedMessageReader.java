@@ -21,7 +21,6 @@ import io.epona.journal.JournalRecordView;
 import io.epona.journal.segment.JournalRecordFormat;
 import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.compression.MessageCompression;
 import io.epona.protocol.transport.FrameTail;
 import java.util.Arrays;
 import java.util.Map;
@@ -174,12 +173,9 @@ public final class QueuedMessageReader implements RunVerifier {
                 && MessageChecksum.matches(checksum, buffer, offset, length);
     }
 
-    /**
-     * Reading an external body uses the journal, which invalidates the record. A compressed message may be decompressed
-     * for its client, and then takes more credit than its entry says.
-     */
+    /** Reading an external body uses the journal, which invalidates the record. */
     private boolean needsOwnRun() {
-        return ExternalBody.isIn(buffer, offset, length) || MessageCompression.isCompressed(buffer, offset, length);
+        return ExternalBody.isIn(buffer, offset, length);
     }
 
     /** Points at a message of the run that was just verified. Only this reader may have used the journal since. */
@@ -334,22 +330,6 @@ public final class QueuedMessageReader implements RunVerifier {
         offset = message.offset();
         length = message.length();
         checksum = message.checksum();
-    }
-
-    /**
-     * If the message is compressed, points at a decompressed copy with a checksum of its own.
-     *
-     * @return the number of bytes by which the message has grown
-     */
-    public int decompress() {
-        if (!MessageCompression.isCompressed(buffer, offset, length)) {
-            return 0;
-        }
-        int storedLength = length;
-        NioBuffer copy = new NioBuffer();
-        copy.wrap(MessageCompression.decompress(buffer, offset, length));
-        pointAt(new StoredMessage(copy, 0, copy.capacity()));
-        return length - storedLength;
     }
 
     public DirectBuffer buffer() {

@@ -36,7 +36,6 @@ public final class ShardMembership implements JournaledState {
     private ShardMap durableMap;
     private int shard;
     private long recordedAt;
-    private long addressesSince;
     private long restoredFromMs;
     private long backupGeneration = 1;
     private boolean isRequired;
@@ -145,9 +144,6 @@ public final class ShardMembership implements JournaledState {
     }
 
     private void adopt(int newShard, ShardMap newMap) {
-        if (map == null || newMap.readdresses(map)) {
-            addressesSince = newMap.version();
-        }
         shard = newShard;
         map = newMap;
         mayHaveConceded &= isAssignedSource();
@@ -169,14 +165,6 @@ public final class ShardMembership implements JournaledState {
      */
     public int resumeGraceMs(int configuredMs) {
         return mayHaveConceded ? Math.max(configuredMs, CONCESSION_GRACE_MS) : configuredMs;
-    }
-
-    /**
-     * The earliest map version since which no shard's address has changed, as far as the journal goes back; 0 if this
-     * broker is not a shard.
-     */
-    public long addressesSince() {
-        return addressesSince;
     }
 
     public void onDurable(ShardMap recorded) {

@@ -13,14 +13,6 @@ public interface ConsumerDeliverySender {
         return true;
     }
 
-    /** The longest message that the client can receive. Longer ones stay in the queue, for other consumers. */
-    default int maxLength() {
-        return Integer.MAX_VALUE;
-    }
-
-    /** Called for the first message that the consumer skips because of its length. */
-    default void onTooLong(int length) {}
-
     /** Sends a {@code Recall} to a {@linkplain ConsumerDemand#isRecallable recallable} client, if that is connected. */
     default void recall(long deliveryId) {}
 

@@ -488,11 +488,7 @@ final class ConsumerDispatcher {
     }
 
     private boolean dispatch(QueueDispatchTurn turn, QueueConsumer consumer, QueueEntryChunk chunk, int index) {
-        if (consumer.isTooLong(chunk, index)) {
-            consumer.putBack(chunk, index);
-            skipTooLong(consumer, chunk.length(index));
-            return true;
-        } else if (!turn.admitsDelivery(
+        if (!turn.admitsDelivery(
                 consumer.queue().horizon(), chunk, index, consumer.room(), consumer.lastDeliveryId())) {
             // The consumer keeps its place at the head of the line, so it gets the next token.
             consumer.putBack(chunk, index);
@@ -567,19 +563,6 @@ final class ConsumerDispatcher {
         }
         // A message that was skipped, and is now offered to the consumer, comes first.
         return groups == null || consumer.offers().isEmpty() && groups.pickConsumer(chunk, index, first()) == consumer;
-    }
-
-    /**
-     * Makes a consumer skip a message that is too long for it. It thereby becomes selective and gets its own cursor,
-     * which also finds the skipped messages of its groups, so their offers are dropped.
-     */
-    private void skipTooLong(QueueConsumer consumer, int length) {
-        removeCursor(consumer);
-        if (groups != null) {
-            groups.offers().dropAll(consumer.offers());
-        }
-        consumer.skipTooLong(length, restriction);
-        addCursor(consumer);
     }
 
     /** Returns the first consumer that can accept a message, and dequeues those before it that cannot. */

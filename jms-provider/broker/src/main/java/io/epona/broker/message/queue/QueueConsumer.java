@@ -9,9 +9,6 @@ import io.epona.broker.message.recall.KeptGroup;
 import io.epona.broker.message.recall.PrefetchedDeliveries;
 import io.epona.broker.message.recall.TrackedConsumer;
 import io.epona.protocol.Protocol;
-import io.epona.shaded.org.agrona.collections.IntArrayList;
-import java.util.Arrays;
-import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
@@ -25,7 +22,7 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
     private final MessageQueue queue;
     private final ConsumerDeliverySender sender;
     /** Null unless the consumer has a selector, or has met a message that is too long for it. */
-    private QueueEntryFilter filter;
+    private final QueueEntryFilter filter;
     /** Null unless the consumer or its queue has a filter. */
     private SelectorQueueCursor cursor;
 
@@ -35,7 +32,7 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
     private final PrefetchedDeliveries prefetched;
     private final KeptGroup keptGroup = new KeptGroup(this::onKeptGroupReleased);
     private final long ordinal;
-    private int inFlightLimit = Protocol.MAX_GROUP_COUNT;
+    private int inFlightLimit = Protocol.MAX_IN_FLIGHT;
     /** Negative while it is overdrawn. */
     private long creditMessages;
 
@@ -183,11 +180,6 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
 
     private long usableCredit() {
         return overdraft == 0 || queue.hasCompetingConsumers() ? creditMessages : creditMessages + overdraft;
-    }
-
-    /** Charges the bytes by which a delivery is longer than the stored message. */
-    public void chargeBytes(int bytes) {
-        creditBytes -= bytes;
     }
 
     /** Whether both its credit and its {@linkplain ConsumerDemand#allowance ration} allow another delivery. */
@@ -357,14 +349,6 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
         return inFlight.firstNumber();
     }
 
-    /** Whether one of this many oldest deliveries in flight has a higher priority than the first. */
-    public boolean isOldestOutranked(int count) {
-        List<QueuePriorityLane> lanes = Arrays.asList(queue.entries().lanes);
-        IntArrayList priorities = new IntArrayList();
-        inFlight.forEach((chunk, index) -> priorities.addInt(lanes.indexOf(chunk.lane())));
-        return priorities.stream().limit(count).anyMatch(each -> each > priorities.getInt(0));
-    }
-
     /** Takes and visits the deliveries in this inclusive range of ids. The caller removes or requeues the messages. */
     public void takeInFlight(long from, long to, QueueEntryVisitor visitor) {
         int before = inFlight.count();
@@ -419,18 +403,6 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
     /** The last message that the consumer accepts may overdraw this. */
     long creditBytes() {
         return creditBytes;
-    }
-
-    boolean isTooLong(QueueEntryChunk chunk, int index) {
-        int length = chunk.length(index);
-        return length > Protocol.MAX_MESSAGE_LENGTH && length > sender.maxLength();
-    }
-
-    /** Makes the consumer selective, with a new cursor that leaves out the messages that are too long for it. */
-    void skipTooLong(int length, QueueEntryFilter restriction) {
-        filter = QueueEntryFilter.both(new MaxLengthFilter(sender.maxLength()), filter);
-        restrict(restriction);
-        sender.onTooLong(length);
     }
 
     /** Whether a message that was found for this consumer may be sent now. If not, it will be found again. */

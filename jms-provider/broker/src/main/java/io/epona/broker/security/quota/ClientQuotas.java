@@ -7,26 +7,17 @@ import io.epona.broker.users.QuotaLimit;
 import io.epona.broker.users.User;
 import io.epona.broker.users.Users;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.Protocol;
 
 /**
  * One connection's view of its user's account. Checking and counting are separate, because what a resuming client
  * restores may exceed a quota. Event loop only.
  */
 public final class ClientQuotas {
-    /**
-     * An older client buffers up to 16 KiB of transacted sends even when it has no credit left, and would wait for ever
-     * for more.
-     */
-    private static final int OLD_CLIENT_MIN_CREDIT = 32 * 1024;
-
     /** Null if nothing is counted. */
     private final QuotaAccount account;
 
     /** Kept per connection, since two logins of a directory's user may have different roles. */
     private boolean isExempt = true;
-
-    private int protocolVersion = Protocol.VERSION;
 
     ClientQuotas(QuotaAccount account) {
         this.account = account;
@@ -38,10 +29,6 @@ public final class ClientQuotas {
             isExempt = users.isExemptFromQuotas(user);
             account.setLimits(user, users.quotasOf(user));
         }
-    }
-
-    public void setProtocolVersion(int version) {
-        protocolVersion = version;
     }
 
     /** Whether the client's usage is counted, which it is on a broker with a quota file. */
@@ -84,15 +71,7 @@ public final class ClientQuotas {
         if (isResumed) {
             throw new ProtocolViolationException(ErrorCode.TOO_MANY_CONNECTIONS, reason);
         }
-        throw new RequestRejectedException(errorCode(quota), reason);
-    }
-
-    /** An older client would report a code that it does not know as a protocol violation. */
-    private ErrorCode errorCode(Quota quota) {
-        if (protocolVersion >= Protocol.QUOTA_VERSION) {
-            return ErrorCode.QUOTA_EXCEEDED;
-        }
-        return quota == Quota.CONNECTIONS ? ErrorCode.TOO_MANY_CONNECTIONS : ErrorCode.RESOURCES_EXHAUSTED;
+        throw new RequestRejectedException(ErrorCode.QUOTA_EXCEEDED, reason);
     }
 
     /** Counts connections, consumers or temporary destinations; a negative count releases them. */
@@ -100,11 +79,6 @@ public final class ClientQuotas {
         if (account != null) {
             account.add(quota, count);
         }
-    }
-
-    /** The least credit that a grant must leave a session with. */
-    long minCredit() {
-        return protocolVersion >= Protocol.QUOTA_VERSION ? 1 : OLD_CLIENT_MIN_CREDIT;
     }
 
     /** Returns the limiter of the user's send rate, or null if the client is not limited at present. */

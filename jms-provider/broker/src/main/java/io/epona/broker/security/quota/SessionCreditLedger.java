@@ -12,7 +12,6 @@ final class SessionCreditLedger {
 
     private final SendRateLimiter limiter;
     private final int rateChanges;
-    private final long minCredit;
 
     private long unpaid;
     private long prepaid;
@@ -22,11 +21,9 @@ final class SessionCreditLedger {
     private long periodBytes;
     private long lastPeriodBytes;
 
-    /** @param minCredit what the session may hold unpaid in any case, since it could not send with less */
-    SessionCreditLedger(SendRateLimiter limiter, long minCredit) {
+    SessionCreditLedger(SendRateLimiter limiter) {
         this.limiter = limiter;
         this.rateChanges = limiter.rateChanges();
-        this.minCredit = minCredit;
         this.periodStartNs = limiter.nanoTime();
     }
 
@@ -40,7 +37,7 @@ final class SessionCreditLedger {
     }
 
     private long maxUnpaid() {
-        return Math.max(minCredit, limiter.maxUnpaidCredit(unpaid));
+        return Math.max(1, limiter.maxUnpaidCredit(unpaid));
     }
 
     void onGranted(long bytes, boolean isAhead) {

@@ -53,12 +53,12 @@ public final class SessionSendRate {
             return Long.MAX_VALUE;
         }
         long limit = ledger(limiter).limit();
-        return Math.max(quotas.minCredit(), Math.min(limiter.maxCredit(), limit));
+        return Math.max(1, Math.min(limiter.maxCredit(), limit));
     }
 
     private SessionCreditLedger ledger(SendRateLimiter limiter) {
         if (ledger == null || !ledger.isCurrent()) {
-            ledger = new SessionCreditLedger(limiter, quotas.minCredit());
+            ledger = new SessionCreditLedger(limiter);
         }
         return ledger;
     }
@@ -80,8 +80,7 @@ public final class SessionSendRate {
         } else if (isAhead(limiter)) {
             return maxCredit();
         }
-        long allowed = Math.min(maxCredit(), share > 0 ? share : limiter.allowedCredit());
-        return allowed == 0 ? 0 : Math.max(quotas.minCredit(), allowed);
+        return Math.min(maxCredit(), share > 0 ? share : limiter.allowedCredit());
     }
 
     /** Runs the task once, when {@link #allowedCredit} is positive again. */

@@ -95,9 +95,7 @@ public final class BrokerFrameEncoder {
     public void welcome(ClientSocket socket, WelcomeFields fields) {
         byte[] product = text("Epona");
         // Stored messages may be longer than the present limit.
-        int maxFrameLength = fields.protocolVersion() >= Protocol.MESSAGE_LIMIT_VERSION
-                ? Protocol.maxFrameLength(Protocol.HIGHEST_MESSAGE_LIMIT)
-                : Protocol.MAX_FRAME_LENGTH;
+        int maxFrameLength = Protocol.maxFrameLength(Protocol.HIGHEST_MESSAGE_LIMIT);
         MutableDirectBuffer buffer = socket.begin(
                 HEADER + WelcomeEncoder.BLOCK_LENGTH + WelcomeEncoder.productHeaderLength() + product.length);
         welcome.wrapAndApplyHeader(buffer, socket.offset(), header)

@@ -89,9 +89,6 @@ public interface ClientSocket {
     /** Raises the maximum frame length once the handshake is complete. */
     void onHandshakeComplete(int maxFrameLength);
 
-    /** Sets the version that the handshake has negotiated. */
-    default void setProtocolVersion(int version) {}
-
     /** During a cut, sends nothing more until all shards have written their marks. */
     default void holdUntilCutEnds() {}
 

@@ -53,10 +53,7 @@ final class CompletedXaBranches {
         return outcome.isHeuristic() ? heuristic(outcome) : rolledBack(xid);
     }
 
-    /**
-     * @param hasUnpreparedWork whether the client has parts of the branch. Clients before version 16 then report
-     *     XAER_NOTA as a rollback
-     */
+    /** @param hasUnpreparedWork whether the client has parts of the branch */
     private XaBranchResult committedBefore(BranchXid xid, boolean hasUnpreparedWork) {
         XaOutcomeTable.XaOutcomeEntry outcome = store.outcomes().find(xid);
         if (outcome == null) {

@@ -96,7 +96,7 @@ public final class CrossShardKeyHolds {
     /**
      * Makes a prepared branch hold its keys once all its shards are prepared. With two shards that is now, since this
      * one is prepared last. With more, another shard may still wait for a full destination, so the hold begins when the
-     * client repeats the request or disconnects. Older clients do not repeat it.
+     * client repeats the request or disconnects.
      */
     void onPrepare(XaBranch branch, BooleanSupplier isClientConnected) {
         Hold known = find(branch);

@@ -2,12 +2,10 @@ package io.epona.broker.destination.flow;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.CoreSettings;
-import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.security.access.LoginFailureBackoff;
@@ -22,15 +20,12 @@ import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.storage.reserve.DiskReserve;
 import io.epona.broker.users.DeadLetterSources;
-import io.epona.broker.users.Quota;
 import io.epona.broker.users.QuotaRules;
 import io.epona.broker.users.User;
 import io.epona.broker.users.Users;
 import io.epona.journal.DurabilityListener;
 import io.epona.journal.VolatileJournal;
 import io.epona.protocol.Durability;
-import io.epona.protocol.ErrorCode;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.report.QuotaRow;
 import io.epona.protocol.row.RowType;
 import io.epona.protocol.scram.ScramVerifier;
@@ -89,12 +84,7 @@ class SendRateQuotaTest implements BrokerEventLoop, DurabilityListener {
         private boolean isResuming;
 
         Sender(String user) {
-            this(user, Protocol.VERSION);
-        }
-
-        Sender(String user, int protocolVersion) {
             ClientQuotas quotas = accounts.login(new User(user, VERIFIER, Set.of()));
-            quotas.setProtocolVersion(protocolVersion);
             SessionSendRate rate = new SessionSendRate(
                     quotas, () -> isResuming, (limit, isThrottled) -> notices.add(limit + " " + isThrottled));
             session = flow.newCredit(rate, bytes -> credit += bytes);
@@ -373,37 +363,6 @@ class SendRateQuotaTest implements BrokerEventLoop, DurabilityListener {
         run(1, () -> {});
 
         assertEquals(WINDOW, sender.credit);
-    }
-
-    @Test
-    void shouldKeepAnOlderClientGoingThatBuffersItsTransactedSends() {
-        int buffered = 16 * 1024;
-        Sender sender = new Sender("alice", Protocol.QUOTA_VERSION - 1);
-
-        run(20_000, () -> {
-            if (sender.credit >= buffered) {
-                sender.trySend(buffered);
-            }
-        });
-
-        assertBetween(20 * RATE, 21 * RATE + 3 * buffered, sender.sentBytes);
-    }
-
-    @Test
-    void shouldGiveAnOlderClientAnErrorCodeThatItKnows() {
-        access.setUsers(Users.of(List.of(), true, null)
-                .withQuotas(QuotaRules.parse(List.of("* connections=0 consumers=0"), "quotas.txt")));
-        ClientQuotas quotas = accounts.login(null);
-        quotas.setProtocolVersion(Protocol.QUOTA_VERSION - 1);
-
-        assertEquals(
-                ErrorCode.TOO_MANY_CONNECTIONS,
-                assertThrows(RequestRejectedException.class, () -> quotas.check(Quota.CONNECTIONS, 1))
-                        .code());
-        assertEquals(
-                ErrorCode.RESOURCES_EXHAUSTED,
-                assertThrows(RequestRejectedException.class, () -> quotas.check(Quota.CONSUMERS, 1))
-                        .code());
     }
 
     @Override

@@ -221,7 +221,7 @@ class MoveHoldSimulationTest extends MoveScenario {
             shards.start(unused -> sendExpiring("paused"));
             pass(PAST_DEADLINE_MS);
 
-            // The message arrives expired, like that of an older client, which sets its headers before the pause.
+            // The message arrives expired.
             shards.broker(2).pause(VirtualScheduler.ms(1_200));
             HandoverSteps.retreatOnFirstShard(admin);
             pass(PAST_DEADLINE_MS);

@@ -2,7 +2,6 @@ package io.epona.system.simulation.site;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.protocol.BranchXid;
@@ -80,14 +79,6 @@ class CutSimulationTest {
         long tookMs = world.scheduler.nowMs() - startMs;
 
         assertTrue(tookMs < UNDELAYED_MS, "tookMs=" + tookMs);
-    }
-
-    @Test
-    void shouldHoldAClientThatCannotForwardTheTokenUntilTheCutExpires() {
-        awaitFirstMark();
-        sites.primary(1).broker().stop(SimulatedBroker.Stop.POWER_LOSS);
-        assertNull(new OldClient(world).connect(ShardedSites.port(0), false, 0));
-        assertEquals(OldClient.ACCEPTED, new OldClient(world).connect(ShardedSites.port(0), false, 0));
     }
 
     @Test

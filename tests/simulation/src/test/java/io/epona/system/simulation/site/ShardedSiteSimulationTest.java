@@ -254,21 +254,16 @@ class ShardedSiteSimulationTest {
         assertEquals(List.of(), load.violations(load.confirmed()));
     }
 
-    @ParameterizedTest(name = "hasOldClient={0}")
-    @ValueSource(booleans = {false, true})
+    @Test
     @Extended
-    void shouldReportThatItGoesBackIfALateShardMayHaveMissedARestart(boolean hasOldClient) {
+    void shouldReportThatItGoesBackIfALateShardMayHaveMissedARestart() {
         start(18);
         load.start(List.of(0));
         sites.shutDown(1);
         load.kill();
         world.pass(HOLD_MS);
-        if (hasOldClient) {
-            new OldClient(world).connect(sites.primary(0).broker().port(), false, 0);
-        } else {
-            sites.crash(sites.primary(0));
-            world.pass(SILENCE_MS);
-        }
+        sites.crash(sites.primary(0));
+        world.pass(SILENCE_MS);
         sites.shutDown(0);
 
         String loss = promoteAndDescribeLoss();

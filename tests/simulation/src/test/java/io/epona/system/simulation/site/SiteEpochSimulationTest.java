@@ -7,9 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Level;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaRuntime;
-import io.epona.jms.admin.MoveOptions;
-import io.epona.jms.admin.SimulatedAdmins;
-import io.epona.jms.link.Credentials;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.shard.SupervisedShard;
 import io.epona.system.simulation.SimulationLog;
@@ -26,11 +23,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Current clients beside an old site that still serves, and old clients at a promoted site. */
+/** Clients beside an old site that still serves. */
 class SiteEpochSimulationTest {
     private static final int EAST = 7667;
     private static final int WEST = 7767;
-    private static final int OTHER = 7867;
     private static final String URI =
             SiteWorld.address(EAST, WEST) + "?heartbeatMs=500&resumeTimeoutMs=0&connectionsPerSocket=1";
 
@@ -118,61 +114,10 @@ class SiteEpochSimulationTest {
         world.run(() -> assertEquals(List.of(), receiveAll(WEST), "a later restart has its hold"));
     }
 
-    @Test
-    void shouldResumeAnOldClientAfterASwitchover() {
-        OldClient client = new OldClient(world);
-        client.connect(EAST, false, 0);
-
-        sites.switchOver();
-
-        assertEquals(OldClient.ACCEPTED, client.connect(WEST, true, 1));
-    }
-
-    @Test
-    void shouldResumeOnlyTheOldClientsThatHaveConnectedSinceAForcedPromotion() {
-        OldClient earlier = new OldClient(world);
-        OldClient later = new OldClient(world);
-        earlier.connect(EAST, false, 0);
-
-        isolateEastAndPromoteWest();
-
-        assertRefused(earlier.connect(WEST, true, 0));
-        assertRefused(earlier.connect(WEST, true, 0));
-        assertEquals(OldClient.ACCEPTED, later.connect(WEST, false, 0));
-        restartWest();
-        assertRefused(earlier.connect(WEST, true, 0));
-        assertEquals(OldClient.ACCEPTED, later.connect(WEST, true, 1));
-    }
-
-    @Test
-    void shouldTellAnOldClientsNewShardLinkFromAResume() {
-        isolateEastAndPromoteWest();
-        world.newBroker(OTHER, false).start();
-        world.run(() -> SimulatedAdmins.connect(SiteWorld.address(WEST), Credentials.ANONYMOUS, world.newPlatform(1))
-                .shards()
-                .add(SiteWorld.address(OTHER), MoveOptions.DEFAULT));
-        OldClient link = new OldClient(world).routingBy(shard.map());
-
-        assertRefused(new OldClient(world).routingBy(shard.map()).connect(WEST, true, 1));
-        assertEquals(OldClient.ACCEPTED, link.connect(WEST, true, 0));
-        restartWest();
-        assertEquals(OldClient.ACCEPTED, link.connect(WEST, true, 1));
-    }
-
-    private static void assertRefused(String outcome) {
-        assertTrue(outcome.startsWith("1017 EPONA-4007 "), outcome);
-    }
-
     private void isolateEastAndPromoteWest() {
         world.pass(3_000);
         sites.pairs().get(0).partition(TimeUnit.DAYS.toNanos(1));
         sites.promote(sites.standbys());
-    }
-
-    private void restartWest() {
-        west.stop(SimulatedBroker.Stop.KILL);
-        west.start();
-        world.await("restarted", west::isServing);
     }
 
     /** Afterwards, new connections try the old site first again. */
@@ -206,5 +151,11 @@ class SiteEpochSimulationTest {
             marks.add(next.getJMSRedelivered());
         }
         return marks;
+    }
+
+    private void restartWest() {
+        west.stop(SimulatedBroker.Stop.KILL);
+        west.start();
+        world.await("restarted", west::isServing);
     }
 }

@@ -102,7 +102,7 @@ class ExternalBodyTest extends DamagedJournalTest {
     void shouldStoreOtherMessagesBetweenItsChunksAndDiscardThoseIfItsSenderGoes() throws Exception {
         JMSContext slow;
         CompletableFuture<Void> sending;
-        try (SlowLink link = new SlowLink(URI.create(uri()).getPort(), Protocol.VERSION, 2 * MIB)) {
+        try (SlowLink link = new SlowLink(URI.create(uri()).getPort(), 2 * MIB)) {
             slow = new EponaConnectionFactory("epona://127.0.0.1:" + link.port() + "?resumeForever=0&resumeTimeoutMs=1")
                     .createContext();
             sending = CompletableFuture.runAsync(() -> slow.createProducer().send(slow.createQueue("q"), body));

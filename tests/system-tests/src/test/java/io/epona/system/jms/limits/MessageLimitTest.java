@@ -11,7 +11,6 @@ import io.epona.broker.BrokerStartException;
 import io.epona.broker.EponaBroker;
 import io.epona.broker.settings.Budgets;
 import io.epona.broker.settings.Limits;
-import io.epona.demo.ReleasedClient;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
@@ -25,19 +24,14 @@ import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSProducer;
 import jakarta.jms.JMSRuntimeException;
-import jakarta.jms.Message;
 import jakarta.jms.Queue;
 import jakarta.jms.XAJMSContext;
-import java.nio.file.Path;
-import java.util.Enumeration;
-import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -158,66 +152,6 @@ class MessageLimitTest extends JmsTest {
             context.createProducer().send(queue, body(10));
             context.commit();
             assertReceives(context.createConsumer(queue), 10);
-        }
-    }
-
-    @Test
-    void shouldRejectTheSendOfAReleasedClientThatDoesNotKnowALowerLimit(@TempDir Path jars) throws Exception {
-        restartWith(LOW);
-        try (ReleasedClient released = ReleasedClient.first(jars);
-                JMSContext old = released.factory(uri()).createContext()) {
-            Queue queue = old.createQueue("q");
-
-            String text = assertTooLong(() -> old.createProducer().send(queue, body(LOW)));
-
-            assertTrue(text.contains("limit=" + LOW), text);
-            old.createProducer().send(queue, body(10));
-            assertReceives(old.createConsumer(queue), 10);
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"", "JMSXGroupID = 'g'"})
-    void shouldKeepALongMessageFromAReleasedClientForANewOne(String selector, @TempDir Path jars) throws Exception {
-        try (ReleasedClient released = ReleasedClient.first(jars);
-                JMSContext old = released.factory(uri()).createContext();
-                JMSContext context = new EponaConnectionFactory(uri()).createContext()) {
-            JMSConsumer oldConsumer = old.createConsumer(old.createQueue("q"), selector);
-            Queue queue = context.createQueue("q");
-            JMSProducer producer = context.createProducer().setProperty("JMSXGroupID", "g");
-
-            producer.send(queue, body(1)).send(queue, body(HIGH - 1_000)).send(queue, body(2));
-            context.createProducer().send(queue, body(3));
-            producer.send(queue, body(4));
-
-            for (int length : selector.isEmpty() ? List.of(1, 2, 3, 4) : List.of(1, 2, 4)) {
-                assertReceives(oldConsumer, length);
-            }
-            Enumeration<?> browsed =
-                    old.createBrowser(old.createQueue("q"), "JMSXGroupID = 'g'").getEnumeration();
-            while (browsed.hasMoreElements()) {
-                assertTrue(((Message) browsed.nextElement()).getBody(byte[].class).length < MIB);
-            }
-            assertReceives(context.createConsumer(queue, "JMSXGroupID = 'g'"), HIGH - 1_000);
-        }
-    }
-
-    @Test
-    void shouldKeepALongMessageInTheSubscriptionOfAReleasedClient(@TempDir Path jars) throws Exception {
-        try (JMSContext context = new EponaConnectionFactory(uri()).createContext()) {
-            try (ReleasedClient released = ReleasedClient.first(jars);
-                    JMSContext old = released.factory(uri()).createContext()) {
-                JMSConsumer durable = old.createSharedDurableConsumer(old.createTopic("t"), "s");
-                JMSConsumer plain = old.createConsumer(old.createTopic("t"));
-
-                context.createProducer()
-                        .send(context.createTopic("t"), body(HIGH - 1_000))
-                        .send(context.createTopic("t"), body(1));
-
-                assertReceives(durable, 1);
-                assertReceives(plain, 1);
-            }
-            assertReceives(context.createSharedDurableConsumer(context.createTopic("t"), "s"), HIGH - 1_000);
         }
     }
 

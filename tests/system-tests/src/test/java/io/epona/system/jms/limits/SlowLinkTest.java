@@ -8,7 +8,6 @@ import io.epona.broker.BrokerBuilder;
 import io.epona.broker.settings.Budgets;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
-import io.epona.protocol.Protocol;
 import io.epona.system.jms.JmsTest;
 import io.epona.system.proxy.SlowLink;
 import io.epona.testing.Full;
@@ -41,7 +40,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Full
 class SlowLinkTest extends JmsTest {
     private static final int MIB = 1024 * 1024;
-    private static final int UNFRAGMENTED = Protocol.FRAGMENT_VERSION - 1;
 
     /** More than the kernel buffers, and than the budget of unsent frames. */
     private static final int HUGE = 10 * MIB;
@@ -66,8 +64,8 @@ class SlowLinkTest extends JmsTest {
         link.close();
     }
 
-    private void openLink(int version, long bytesPerSecond) throws Exception {
-        link = new SlowLink(URI.create(uri()).getPort(), version, bytesPerSecond);
+    private void openLink(long bytesPerSecond) throws Exception {
+        link = new SlowLink(URI.create(uri()).getPort(), bytesPerSecond);
     }
 
     private String farUri(String options) {
@@ -125,12 +123,10 @@ class SlowLinkTest extends JmsTest {
         link.setBytesPerSecond(SlowLink.UNLIMITED);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {UNFRAGMENTED, Protocol.VERSION})
-    void shouldDeliverAMessageThatTakesLongerThanThreeHeartbeats(int version) throws Exception {
-        // The kernel would take a shorter unfragmented message at once.
-        int length = version == UNFRAGMENTED ? HUGE : HUGE / 4;
-        openLink(version, length / 2);
+    @Test
+    void shouldDeliverAMessageThatTakesLongerThanThreeHeartbeats() throws Exception {
+        int length = HUGE / 4;
+        openLink(length / 2);
         send(near(), "large", length);
 
         expect(consumer(far("heartbeatMs=300"), "large"), length);
@@ -140,7 +136,7 @@ class SlowLinkTest extends JmsTest {
 
     @Test
     void shouldSendAMessageThatTakesLongerThanTheTimeouts() throws Exception {
-        openLink(Protocol.VERSION, MIB);
+        openLink(MIB);
 
         send(far("heartbeatMs=400&requestTimeoutMs=1200"), "large", 2 * MIB);
 
@@ -150,7 +146,7 @@ class SlowLinkTest extends JmsTest {
 
     @Test
     void shouldFinishANonPersistentSendWhenTheConnectionIsClosed() throws Exception {
-        openLink(Protocol.VERSION, MIB);
+        openLink(MIB);
         try (JMSContext context = far("")) {
             context.createProducer()
                     .setDeliveryMode(DeliveryMode.NON_PERSISTENT)
@@ -162,7 +158,7 @@ class SlowLinkTest extends JmsTest {
 
     @Test
     void shouldFinishANonPersistentSendWhoseFirstFragmentIsLate() throws Exception {
-        openLink(Protocol.VERSION, SlowLink.UNLIMITED);
+        openLink(SlowLink.UNLIMITED);
         JMSContext context = far("connectTimeoutMs=60000");
         JMSProducer producer = context.createProducer().setDeliveryMode(DeliveryMode.NON_PERSISTENT);
         producer.send(context.createQueue("small"), "opens the session");
@@ -181,7 +177,7 @@ class SlowLinkTest extends JmsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldServeOtherSessionsAndConnectionsOfTheSocket(boolean isUpload) throws Exception {
-        openLink(Protocol.VERSION, CRAWL);
+        openLink(CRAWL);
         JMSContext large = far("");
         JMSContext otherSession = keep(large.createContext(JMSContext.AUTO_ACKNOWLEDGE));
         JMSContext sender = isUpload ? large : near();
@@ -199,10 +195,9 @@ class SlowLinkTest extends JmsTest {
         assertEquals(1, link.socketCount());
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {UNFRAGMENTED, Protocol.VERSION})
-    void shouldServeOthersBesideSlowSubscribersOfALargeMessage(int version) throws Exception {
-        openLink(version, CRAWL);
+    @Test
+    void shouldServeOthersBesideSlowSubscribersOfALargeMessage() throws Exception {
+        openLink(CRAWL);
         List<JMSConsumer> subscribers = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             JMSContext context = far("connectionsPerSocket=1");
@@ -221,10 +216,9 @@ class SlowLinkTest extends JmsTest {
         assertEquals(subscribers.size(), link.socketCount());
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {UNFRAGMENTED, Protocol.VERSION})
-    void shouldServeOthersBesideSlowSendersOfLargeMessages(int version) throws Exception {
-        openLink(version, CRAWL);
+    @Test
+    void shouldServeOthersBesideSlowSendersOfLargeMessages() throws Exception {
+        openLink(CRAWL);
         for (int i = 0; i < 2; i++) {
             JMSContext context = far("connectionsPerSocket=1");
             context.createProducer()
@@ -244,7 +238,7 @@ class SlowLinkTest extends JmsTest {
 
     @Test
     void shouldDeliverAndBrowseALargeMessageOnceThereIsMemory() throws Exception {
-        openLink(Protocol.VERSION, CRAWL);
+        openLink(CRAWL);
         JMSContext near = near();
         for (String queue : List.of("slow", "plain", "selected", "browsed")) {
             send(near, queue, HUGE);
@@ -278,7 +272,7 @@ class SlowLinkTest extends JmsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldNotLetAnXaCommitOvertakeTheEndOfALargeSend(boolean isSameConnection) throws Exception {
-        openLink(Protocol.VERSION, 4 * MIB);
+        openLink(4 * MIB);
         XAConnection connection = xaConnection();
         XASession sender = connection.createXASession();
         XAResource committer = (isSameConnection ? connection : xaConnection())

@@ -345,16 +345,16 @@ class ShardCommitOrderTest extends ShardedJmsTest {
         send(first, LOCAL, null, "makes shard 0 the coordinator");
         send(first, OUTPUT, "a", "first");
         first.commit();
-        try (FrameProxy oldClient = new FrameProxy(port(1))) {
+        try (FrameProxy filter = new FrameProxy(port(1))) {
             AtomicBoolean isPrepared = new AtomicBoolean();
-            oldClient.rule((isToBroker, template, frame) -> {
+            filter.rule((isToBroker, template, frame) -> {
                 if (isRequest(BranchVerb.PREPARE, template, frame) && isPrepared.getAndSet(true)) {
                     // Without its shards, the repetition has no effect.
                     frame.putInt(BODY_OFFSET + CompleteBranchDecoder.shardsEncodingOffset(), 0);
                 }
                 return frame.limit();
             });
-            try (XAConnection connection = connect(oldClient.uri())) {
+            try (XAConnection connection = connect(filter.uri())) {
                 Session second = connection.createSession(Session.SESSION_TRANSACTED);
                 for (Queue queue : List.of(LOCAL, INPUT, OUTPUT)) {
                     send(second, queue, "b", "second");

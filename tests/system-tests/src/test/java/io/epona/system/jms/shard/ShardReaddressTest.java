@@ -9,8 +9,6 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.Protocol;
-import io.epona.protocol.wire.HelloDecoder;
 import io.epona.protocol.wire.ShardMapChangedDecoder;
 import io.epona.system.proxy.FrameProxy;
 import io.epona.testing.Extended;
@@ -19,7 +17,6 @@ import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -141,38 +138,6 @@ class ShardReaddressTest extends ShardedJmsTest {
 
             send(session, QUEUES.get(1), null, "m");
             assertEquals(List.of("m"), receive(consumer, 1));
-            session.close();
-        }
-    }
-
-    /** Rewrites the client's hello to the last protocol version that cannot follow a changed address. */
-    private static int asOldClient(boolean isToBroker, int template, ByteBuffer frame) {
-        if (template == HelloDecoder.TEMPLATE_ID) {
-            int offset = Protocol.LENGTH_PREFIX + Protocol.HEADER_LENGTH + HelloDecoder.protocolVersionEncodingOffset();
-            frame.put(offset, (byte) (Protocol.READDRESS_VERSION - 1));
-        }
-        return frame.limit();
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void shouldEndAnOldClientsConnectionAndAcceptItsNext(boolean isConnected) throws Exception {
-        try (FrameProxy proxy = new FrameProxy(port(0))) {
-            proxy.rule(ShardReaddressTest::asOldClient);
-            MessageConsumer consumer = connect(proxy.uri()).createSession().createConsumer(QUEUES.get(1));
-            place("queue://other", 1);
-            if (!isConnected) {
-                proxy.leadTo(Ports.next());
-                proxy.cut();
-            }
-
-            admin.shards().readdress(Map.of(1, relocate(1)));
-            proxy.leadTo(port(0));
-
-            assertFails(ErrorCode.CLOSED_BY_ADMINISTRATOR, "too old to follow", () -> consumer.receive(TIMEOUT_MS));
-            Session session = connect(proxy.uri()).createSession();
-            send(session, QUEUES.get(1), null, "m");
-            assertEquals(List.of("m"), receive(session.createConsumer(QUEUES.get(1)), 1));
             session.close();
         }
     }

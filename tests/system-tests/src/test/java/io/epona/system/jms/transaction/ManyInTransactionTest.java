@@ -6,9 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.HeldMoreDecoder;
-import io.epona.protocol.wire.HelloEncoder;
 import io.epona.system.proxy.FrameProxy;
 import io.epona.testing.Full;
 import jakarta.jms.Connection;
@@ -37,8 +35,6 @@ class ManyInTransactionTest extends XaTest {
     private static final int COUNT = 200_000;
     private static final int SENT_TOGETHER = 10_000;
     private static final int CUT_BEHIND = 7;
-    private static final int PROTOCOL_VERSION =
-            Protocol.LENGTH_PREFIX + Protocol.HEADER_LENGTH + HelloEncoder.protocolVersionEncodingOffset();
 
     private final AtomicInteger cutsLeft = new AtomicInteger(2);
     private FrameProxy proxy;

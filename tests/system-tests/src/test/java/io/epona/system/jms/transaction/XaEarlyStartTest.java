@@ -9,7 +9,6 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.BranchResponseDecoder;
 import io.epona.protocol.wire.CompleteBranchDecoder;
 import io.epona.protocol.wire.EndBranchDecoder;
-import io.epona.protocol.wire.HelloDecoder;
 import io.epona.protocol.wire.StartBranchDecoder;
 import io.epona.system.proxy.FrameProxy;
 import io.epona.testing.Extended;
@@ -425,21 +424,5 @@ class XaEarlyStartTest extends XaTest {
         // This round trip follows the end.
         assertEquals(List.of(), browse(slow, "out"));
         assertCode(XAException.XA_RBROLLBACK, () -> other.getXAResource().commit(xid, true));
-    }
-
-    @Test
-    void shouldAwaitTheStartOnAnOlderBroker() throws Exception {
-        sendIn(other, XAResource.TMNOFLAGS, "other");
-        proxy.rule((isToBroker, template, frame) -> {
-            if (template == HelloDecoder.TEMPLATE_ID) {
-                int at = Protocol.LENGTH_PREFIX + Protocol.HEADER_LENGTH + HelloDecoder.protocolVersionEncodingOffset();
-                frame.putShort(at, (short) (Protocol.EARLY_START_VERSION - 1));
-            }
-            return frame.limit();
-        });
-
-        assertCode(XAException.XAER_DUPID, () -> open().getXAResource().start(xid, XAResource.TMNOFLAGS));
-
-        other.getXAResource().rollback(xid);
     }
 }

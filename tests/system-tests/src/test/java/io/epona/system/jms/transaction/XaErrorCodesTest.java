@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.BrokerBuilder;
 import io.epona.harness.Ports;
 import io.epona.jms.EponaXAConnectionFactory;
-import io.epona.protocol.Protocol;
-import io.epona.protocol.wire.HelloEncoder;
 import io.epona.system.proxy.FrameProxy;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
@@ -29,8 +27,6 @@ import org.junit.jupiter.api.Test;
  */
 class XaErrorCodesTest extends XaTest {
     private static final int GRACE_MS = 300;
-    private static final int PROTOCOL_VERSION =
-            Protocol.LENGTH_PREFIX + Protocol.HEADER_LENGTH + HelloEncoder.protocolVersionEncodingOffset();
 
     private XAConnection connection;
     private XASession session;
