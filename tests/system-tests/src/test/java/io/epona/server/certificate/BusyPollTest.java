@@ -108,7 +108,7 @@ class BusyPollTest {
     }
 
     private static long cpuNs(Thread thread) {
-        return ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId());
+        return ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.threadId());
     }
 
     /** Netty's handlers call these methods only to block. */
