@@ -102,6 +102,7 @@
         <agrona.version>2.4.1</agrona.version>
         <archunit.version>1.5.1</archunit.version>
         <asm.version>9.11.1</asm.version>
+        <commons-io.version>2.22.0</commons-io.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
         <!-- Later versions reject a key with an unpaired surrogate, which an export may have: see JsonObjectParserTest. -->
         <jackson.version>2.22.3</jackson.version>

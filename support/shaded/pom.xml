@@ -10,13 +10,13 @@
     </parent>
 
     <artifactId>epona-shaded</artifactId>
-    <name>Netty, LZ4 and Agrona collections, relocated for Epona</name>
-    <description>Netty, lz4-java and Agrona's collections, relocated to io.epona.shaded so that they cannot conflict with an application's.</description>
+    <name>Netty, LZ4, Commons IO and Agrona collections, relocated for Epona</name>
+    <description>Netty, lz4-java, a part of Commons IO and Agrona's collections, relocated to io.epona.shaded so that they cannot conflict with an application's.</description>
 
     <properties>
         <!-- Runs in applications and servers that are on Java 17. -->
         <maven.compiler.release>17</maven.compiler.release>
-        <relocated.jar>${project.build.directory}/relocated-${netty.version}-${agrona.version}-${lz4.version}.jar</relocated.jar>
+        <relocated.jar>${project.build.directory}/relocated-${netty.version}-${agrona.version}-${lz4.version}-${commons-io.version}.jar</relocated.jar>
     </properties>
 
     <!-- All optional: they are inside this jar, so no dependent may inherit them. -->
@@ -62,6 +62,12 @@
             <groupId>at.yawk.lz4</groupId>
             <artifactId>lz4-java</artifactId>
             <version>${lz4.version}</version>
+            <optional>true</optional>
+        </dependency>
+        <dependency>
+            <groupId>commons-io</groupId>
+            <artifactId>commons-io</artifactId>
+            <version>${commons-io.version}</version>
             <optional>true</optional>
         </dependency>
     </dependencies>
@@ -152,6 +158,7 @@
                                     <include>io.netty:*</include>
                                     <include>org.agrona:*</include>
                                     <include>at.yawk.lz4:*</include>
+                                    <include>commons-io:*</include>
                                 </includes>
                                 <excludes>
                                     <exclude>io.epona:*</exclude>
@@ -169,6 +176,10 @@
                                 <relocation>
                                     <pattern>net.jpountz</pattern>
                                     <shadedPattern>io.epona.shaded.net.jpountz</shadedPattern>
+                                </relocation>
+                                <relocation>
+                                    <pattern>org.apache.commons.io</pattern>
+                                    <shadedPattern>io.epona.shaded.org.apache.commons.io</shadedPattern>
                                 </relocation>
                             </relocations>
                             <filters>
@@ -222,6 +233,33 @@
                                         <exclude>**/*Unsafe*</exclude>
                                         <exclude>**/*Stream*</exclude>
                                     </excludes>
+                                </filter>
+                                <filter>
+                                    <artifact>commons-io:*</artifact>
+                                    <!-- BOMInputStream, and the classes that the JVM loads with it. TextLineReaderTest fails if one is missing. -->
+                                    <includes>
+                                        <include>org/apache/commons/io/ByteOrderMark.class</include>
+                                        <include>org/apache/commons/io/CloseableURLConnection.class</include>
+                                        <include>org/apache/commons/io/IOUtils.class</include>
+                                        <include>org/apache/commons/io/StandardLineSeparator.class</include>
+                                        <include>org/apache/commons/io/build/*.class</include>
+                                        <include>org/apache/commons/io/file/DeleteOption.class</include>
+                                        <include>org/apache/commons/io/file/PathUtils.class</include>
+                                        <include>org/apache/commons/io/function/IOIntConsumer.class</include>
+                                        <include>org/apache/commons/io/function/IOSupplier.class</include>
+                                        <include>org/apache/commons/io/input/BOMInputStream*.class</include>
+                                        <include>org/apache/commons/io/input/BoundedInputStream.class</include>
+                                        <include>org/apache/commons/io/input/CharSequenceReader.class</include>
+                                        <include>org/apache/commons/io/input/ProxyInputStream*.class</include>
+                                        <include>org/apache/commons/io/output/AbstractByteArrayOutputStream.class</include>
+                                        <include>org/apache/commons/io/output/AppendableWriter.class</include>
+                                        <include>org/apache/commons/io/output/ByteArrayOutputStream.class</include>
+                                        <include>org/apache/commons/io/output/NullOutputStream.class</include>
+                                        <include>org/apache/commons/io/output/NullWriter.class</include>
+                                        <include>org/apache/commons/io/output/QueueOutputStream.class</include>
+                                        <include>org/apache/commons/io/output/StringBuilderWriter.class</include>
+                                        <include>META-INF/maven/**/pom.properties</include>
+                                    </includes>
                                 </filter>
                             </filters>
                         </configuration>

@@ -32,27 +32,18 @@ class ReleaseFilesTest {
     private static final String SHADED = "io/epona/shaded/";
 
     /** The library of each relocated package. */
-    private static final Map<String, String> RELOCATED = Map.of(
-            "io/aeron/archive/",
-            "io.aeron/aeron-archive",
-            "io/aeron/cluster/",
-            "io.aeron/aeron-cluster",
-            "io/netty/",
-            "io.netty/netty-common",
-            "io/netty/channel/epoll/",
-            "io.netty/netty-transport-native-epoll",
-            "io/netty/handler/codec/http/",
-            "io.netty/netty-codec-http",
-            "io/netty/handler/ssl/",
-            "io.netty/netty-handler",
-            "io/netty/util/internal/shaded/org/jctools/",
-            "org.jctools/jctools-core",
-            "net/jpountz/",
-            "at.yawk.lz4/lz4-java",
-            "org/agrona/",
-            "org.agrona/agrona",
-            "org/slf4j/",
-            "org.slf4j/slf4j-api");
+    private static final Map<String, String> RELOCATED = Map.ofEntries(
+            Map.entry("io/aeron/archive/", "io.aeron/aeron-archive"),
+            Map.entry("io/aeron/cluster/", "io.aeron/aeron-cluster"),
+            Map.entry("io/netty/", "io.netty/netty-common"),
+            Map.entry("io/netty/channel/epoll/", "io.netty/netty-transport-native-epoll"),
+            Map.entry("io/netty/handler/codec/http/", "io.netty/netty-codec-http"),
+            Map.entry("io/netty/handler/ssl/", "io.netty/netty-handler"),
+            Map.entry("io/netty/util/internal/shaded/org/jctools/", "org.jctools/jctools-core"),
+            Map.entry("net/jpountz/", "at.yawk.lz4/lz4-java"),
+            Map.entry("org/apache/commons/io/", "commons-io/commons-io"),
+            Map.entry("org/agrona/", "org.agrona/agrona"),
+            Map.entry("org/slf4j/", "org.slf4j/slf4j-api"));
 
     /** The SBOM's components by their locations. */
     private static final Map<String, Map<?, ?>> COMPONENTS = new TreeMap<>();

@@ -3,7 +3,6 @@ package io.epona.broker.users;
 import io.epona.protocol.scram.ScramVerifier;
 import io.epona.protocol.text.TextLineReader;
 import io.epona.protocol.text.ValueText;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -111,12 +110,7 @@ public final class UsersFile {
     }
 
     private static List<String> validLines(Path file, byte[] content) throws IOException {
-        List<String> lines = new ArrayList<>();
-        try (TextLineReader reader = new TextLineReader(new ByteArrayInputStream(content), "file=" + file)) {
-            for (String line = reader.next(); line != null; line = reader.next()) {
-                lines.add(line);
-            }
-        }
+        List<String> lines = TextLineReader.all(file, content);
         parse(file, lines);
         return lines;
     }

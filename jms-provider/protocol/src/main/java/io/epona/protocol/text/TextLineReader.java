@@ -1,39 +1,48 @@
 package io.epona.protocol.text;
 
+import io.epona.shaded.org.apache.commons.io.ByteOrderMark;
+import io.epona.shaded.org.apache.commons.io.input.BOMInputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.io.SequenceInputStream;
 import java.io.UTFDataFormatException;
 import java.nio.charset.Charset;
+import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
- * Reads the lines of a user's text file in UTF-8 or UTF-16, with or without the byte-order mark that Notepad and
- * PowerShell write. Legacy code pages are rejected, because they cannot be identified. Reads only what is available, so
- * it also works on an interactive stream. Not thread-safe.
+ * Reads the lines of a user's text, which is UTF-8 unless a byte order mark says UTF-16. Returns each line as soon as
+ * it has arrived, so it also works on an interactive stream. Not thread-safe.
  */
 public final class TextLineReader implements Closeable {
-    private static final int END = -1;
-    private static final char BYTE_ORDER_MARK = '\uFEFF';
-    private static final char REPLACEMENT = '\uFFFD';
-    private static final int BYTE = 0xFF;
+    private static final int MARK_LENGTH = ByteOrderMark.UTF_8.length();
+
+    /**
+     * Replaces malformed input, and cannot result from any other. An exception from the decoder would discard the valid
+     * lines in its buffer.
+     */
+    private static final String UNPAIRED_SURROGATE = Character.toString(Character.MIN_LOW_SURROGATE);
 
     private final InputStream input;
     private final String source;
-    private final byte[] buffer = new byte[8192];
+    private final char[] buffer = new char[8192];
     private int position;
     private int limit;
 
     /** Null before the first line. */
-    private Charset charset;
+    private Reader reader;
 
-    private byte[] line = new byte[256];
-    private int length;
+    private Charset charset;
     private long number;
     private boolean isAfterReturn;
     private boolean isInLine;
@@ -51,9 +60,18 @@ public final class TextLineReader implements Closeable {
 
     /** All lines of a file. */
     public static List<String> all(Path file) throws IOException {
-        try (TextLineReader lines = of(file)) {
+        return of(file).readAll();
+    }
+
+    /** All lines of a file whose content has been read. */
+    public static List<String> all(Path file, byte[] content) throws IOException {
+        return new TextLineReader(new ByteArrayInputStream(content), "file=" + file).readAll();
+    }
+
+    private List<String> readAll() throws IOException {
+        try (this) {
             List<String> all = new ArrayList<>();
-            for (String line = lines.next(); line != null; line = lines.next()) {
+            for (String line = next(); line != null; line = next()) {
                 all.add(line);
             }
             return all;
@@ -63,7 +81,7 @@ public final class TextLineReader implements Closeable {
     /**
      * The next line without its terminator, or null at the end.
      *
-     * @throws UTFDataFormatException if it is neither UTF-8 nor UTF-16; the message names the line
+     * @throws UTFDataFormatException if it is in another encoding or has a NUL; the message names the line
      */
     public String next() throws IOException {
         return next(Integer.MAX_VALUE);
@@ -72,32 +90,32 @@ public final class TextLineReader implements Closeable {
     /**
      * Like {@link #next()}, but returns a long line in parts; see {@link #isInLine}.
      *
-     * @param partLength the number of bytes from which a part ends at the next ASCII character
+     * @param partLength the number of characters from which a part may end; it never ends inside a surrogate pair
      */
     public String next(int partLength) throws IOException {
-        if (charset == null) {
-            charset = detect();
-        }
-        int character = read();
-        if (isAfterReturn && character == '\n') {
-            character = read();
+        if (isAfterReturn && fill() && buffer[position] == '\n') {
+            position++;
         }
         isAfterReturn = false;
-        if (character == END && !isInLine) {
+        if (!isInLine && !fill()) {
             return null;
         }
-        boolean isFileStart = number == 0;
         number += isInLine ? 0 : 1;
         isInLine = false;
-        length = 0;
-        while (!isInLine && character != END && character != '\n' && character != '\r') {
-            add(character);
-            isInLine = length >= partLength && character <= Byte.MAX_VALUE;
-            character = isInLine ? character : read();
+        StringBuilder line = new StringBuilder();
+        while (!isInLine && fill()) {
+            int start = position;
+            while (position < limit && buffer[position] != '\n' && buffer[position] != '\r') {
+                position++;
+            }
+            line.append(new String(buffer, start, position - start));
+            if (position < limit) {
+                isAfterReturn = buffer[position++] == '\r';
+                break;
+            }
+            isInLine = line.length() >= partLength && !Character.isHighSurrogate(buffer[limit - 1]);
         }
-        isAfterReturn = character == '\r';
-        String text = text();
-        return isFileStart && text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1) : text;
+        return requireText(line.toString());
     }
 
     /** Whether the next part continues the line of the last one. */
@@ -105,92 +123,57 @@ public final class TextLineReader implements Closeable {
         return isInLine;
     }
 
-    private String text() throws IOException {
-        String text = new String(line, 0, length, charset);
-        if (text.indexOf(REPLACEMENT) >= 0) {
-            byte[] again = text.getBytes(charset);
-            if (!Arrays.equals(again, 0, again.length, line, 0, length)) {
-                throw notText();
-            }
-        }
-        return text;
-    }
-
-    private UTFDataFormatException notText() {
-        return new UTFDataFormatException(
-                "text is not " + charset + ", save it as UTF-8: " + source + " line=" + number);
-    }
-
-    /** Reads one code unit: a byte in UTF-8, or two bytes in UTF-16. */
-    private int read() throws IOException {
-        if (!require(1)) {
-            return END;
-        } else if (charset == StandardCharsets.UTF_8) {
-            return buffer[position++] & BYTE;
-        } else if (!require(2)) {
-            number++;
-            throw notText();
-        }
-        int first = buffer[position++] & BYTE;
-        int second = buffer[position++] & BYTE;
-        return charset == StandardCharsets.UTF_16BE ? first << 8 | second : second << 8 | first;
-    }
-
-    private void add(int character) {
-        if (length + 2 > line.length) {
-            line = Arrays.copyOf(line, line.length * 2);
-        }
-        if (charset != StandardCharsets.UTF_8) {
-            boolean isHighFirst = charset == StandardCharsets.UTF_16BE;
-            line[length++] = (byte) (isHighFirst ? character >> 8 : character);
-            line[length++] = (byte) (isHighFirst ? character : character >> 8);
+    private String requireText(String line) throws UTFDataFormatException {
+        String problem;
+        if (line.indexOf('\0') >= 0) {
+            problem = "text has a NUL character, as UTF-16 without a byte order mark does";
+        } else if (!Utf8.isWellFormed(line)) {
+            problem = "text is not " + charset;
         } else {
-            line[length++] = (byte) character;
+            return line;
         }
+        throw new UTFDataFormatException(problem + ", save it as UTF-8: " + source + " line=" + number);
     }
 
-    /**
-     * UTF-16 starts with a byte-order mark or, nearly always, with an ASCII character, one of whose bytes is zero.
-     * Waits for a second byte only if the first is not a newline.
-     */
-    private Charset detect() throws IOException {
-        if (!require(1) || buffer[position] == '\n' || !require(2)) {
-            return StandardCharsets.UTF_8;
-        }
-        int first = buffer[position] & BYTE;
-        int second = buffer[position + 1] & BYTE;
-        boolean isLow = first == 0xFF && second == 0xFE || first != 0 && second == 0;
-        boolean isHigh = first == 0xFE && second == 0xFF || first == 0 && second != 0;
-        if (isLow) {
-            return StandardCharsets.UTF_16LE;
-        }
-        return isHigh ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8;
-    }
-
-    /** Blocks until this many bytes are buffered; returns false if the input ends first. */
-    private boolean require(int count) throws IOException {
-        if (limit - position >= count) {
-            return true;
-        }
-        System.arraycopy(buffer, position, buffer, 0, limit - position);
-        limit -= position;
-        position = 0;
-        while (limit < count) {
-            int read = readInput();
-            if (read < 0) {
-                return false;
+    /** Blocks until a character is buffered; returns false if the input ends first. */
+    private boolean fill() throws IOException {
+        if (position == limit) {
+            try {
+                reader = reader == null ? open() : reader;
+                limit = Math.max(0, reader.read(buffer));
+                position = 0;
+            } catch (IOException e) {
+                throw new IOException("cannot read: " + source + " cause=" + e.getMessage());
             }
-            limit += read;
         }
-        return true;
+        return position < limit;
     }
 
-    private int readInput() throws IOException {
-        try {
-            return input.read(buffer, limit, buffer.length - limit);
-        } catch (IOException e) {
-            throw new IOException("cannot read: " + source + " cause=" + e.getMessage());
+    private Reader open() throws IOException {
+        BOMInputStream start = BOMInputStream.builder()
+                .setByteArray(startOfFirstLine())
+                .setByteOrderMarks(ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
+                .get();
+        charset = start.hasBOM() ? Charset.forName(start.getBOMCharsetName()) : StandardCharsets.UTF_8;
+        InputStream rest = new FilterInputStream(input) {
+            @Override
+            public void close() {
+                // The sequence would close the input at its end, but the caller may read it again.
+            }
+        };
+        return new InputStreamReader(
+                new SequenceInputStream(new ByteArrayInputStream(start.readAllBytes()), rest),
+                charset.newDecoder().onMalformedInput(CodingErrorAction.REPLACE).replaceWith(UNPAIRED_SURROGATE));
+    }
+
+    /** Given the input itself, a {@link BOMInputStream} would hold back a short first line until more is typed. */
+    private byte[] startOfFirstLine() throws IOException {
+        ByteArrayOutputStream start = new ByteArrayOutputStream();
+        int next = 0;
+        while (start.size() < MARK_LENGTH && next != '\n' && (next = input.read()) >= 0) {
+            start.write(next);
         }
+        return start.toByteArray();
     }
 
     @Override

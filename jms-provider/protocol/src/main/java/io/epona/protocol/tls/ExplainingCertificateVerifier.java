@@ -38,7 +38,7 @@ final class ExplainingCertificateVerifier extends X509ExtendedTrustManager {
     private static KeyStore authorities(Path file, TlsFiles files)
             throws TlsException, GeneralSecurityException, IOException {
         byte[] content = TlsFiles.read(file);
-        List<PemBlock> blocks = PemBlock.all(content);
+        List<PemBlock> blocks = PemBlock.all(file, content);
         KeyStore store;
         if (blocks.isEmpty()) {
             store = KeyStoreLoader.open(file, content, files.password());

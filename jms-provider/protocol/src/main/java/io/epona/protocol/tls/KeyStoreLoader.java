@@ -2,6 +2,7 @@ package io.epona.protocol.tls;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -14,16 +15,23 @@ import java.util.List;
 
 /** Reads key stores, and the certificates of PEM files. */
 final class KeyStoreLoader {
-    /** The first byte of a key store: a DER sequence, or the JKS magic number. */
     private static final byte SEQUENCE = 0x30;
-
-    private static final byte JKS = (byte) 0xFE;
+    private static final short JKS_MAGIC = (short) 0xFEED;
 
     private KeyStoreLoader() {}
 
+    /** Whether a file begins as JKS does, or as an ASN.1 sequence. A text may begin with the same byte, a "0". */
+    static boolean isStore(byte[] content) {
+        if (content.length < Short.BYTES) {
+            return false;
+        }
+        boolean hasLength = content[1] < 0 || content[1] == content.length - Short.BYTES;
+        return content[0] == SEQUENCE && hasLength || ByteBuffer.wrap(content).getShort() == JKS_MAGIC;
+    }
+
     /** Opens a store. */
     static KeyStore open(Path file, byte[] content, char[] password) throws TlsException, GeneralSecurityException {
-        if (content.length == 0 || content[0] != SEQUENCE && content[0] != JKS) {
+        if (!isStore(content)) {
             throw new TlsException(file, "neither PEM nor a PKCS #12 store");
         }
         KeyStore store = KeyStore.getInstance("PKCS12");

@@ -1,6 +1,8 @@
 package io.epona.protocol.tls;
 
-import java.nio.charset.StandardCharsets;
+import io.epona.protocol.text.TextLineReader;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -17,18 +19,25 @@ record PemBlock(String type, byte[] content) {
     private static final String OLD_ENCRYPTION = "Proc-Type:";
 
     /**
-     * All blocks of a file; none if it is not PEM.
+     * All blocks of a file; none if it is a key store, or a text that is not PEM.
      *
      * @throws IllegalArgumentException if a block cannot be decoded
      */
-    static List<PemBlock> all(byte[] file) {
+    static List<PemBlock> all(Path file, byte[] content) throws TlsException {
         List<PemBlock> blocks = new ArrayList<>();
-        // In UTF-16, as PowerShell saves it, every other byte is zero.
-        Matcher matcher = BLOCK.matcher(new String(file, StandardCharsets.ISO_8859_1).replace("\0", ""));
+        Matcher matcher = BLOCK.matcher(KeyStoreLoader.isStore(content) ? "" : text(file, content));
         while (matcher.find()) {
             blocks.add(new PemBlock(matcher.group(1), decode(matcher.group(2))));
         }
         return blocks;
+    }
+
+    private static String text(Path file, byte[] content) throws TlsException {
+        try {
+            return String.join("\n", TextLineReader.all(file, content));
+        } catch (IOException e) {
+            throw new TlsException(file, "neither PEM nor a PKCS #12 store: " + e.getMessage(), e);
+        }
     }
 
     private static byte[] decode(String text) {

@@ -32,7 +32,7 @@ record TlsKeyMaterial(PrivateKey key, List<X509Certificate> chain) {
         Path file = files.certificate();
         try {
             byte[] content = TlsFiles.read(file);
-            List<PemBlock> blocks = PemBlock.all(content);
+            List<PemBlock> blocks = PemBlock.all(file, content);
             TlsKeyMaterial identity = blocks.isEmpty()
                     ? inStore(file, KeyStoreLoader.open(file, content, files.password()), files)
                     : inPem(KeyStoreLoader.certificates(blocks), files.key() == null ? blocks : keyFile(files), files);
@@ -65,7 +65,7 @@ record TlsKeyMaterial(PrivateKey key, List<X509Certificate> chain) {
 
     private static List<PemBlock> keyFile(TlsFiles files) throws TlsException {
         try {
-            return PemBlock.all(TlsFiles.read(files.key()));
+            return PemBlock.all(files.key(), TlsFiles.read(files.key()));
         } catch (IllegalArgumentException e) {
             throw new TlsException(files.key(), e.getMessage(), e);
         }

@@ -3,6 +3,7 @@ package io.epona.protocol.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -39,13 +40,49 @@ class TextLineReaderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void shouldReadTheSameWithAndWithoutABom(String charset) throws IOException {
-        assertEquals(LINES, read(TEXT, Charset.forName(charset)));
+    void shouldReadTheEncodingThatAByteOrderMarkNames(String charset) throws IOException {
         assertEquals(LINES, read("\uFEFF" + TEXT, Charset.forName(charset)));
         assertEquals(LINES, read("\uFEFF" + TEXT + "\r\n", Charset.forName(charset)));
-        assertEquals(List.of(), read("", Charset.forName(charset)));
+        assertEquals(List.of(), read("\uFEFF", Charset.forName(charset)));
         String longLine = "x\u00e4\u20ac".repeat(10_000);
-        assertEquals(List.of(longLine, longLine), read(longLine + "\n" + longLine, Charset.forName(charset)));
+        assertEquals(
+                List.of(longLine, longLine), read("\uFEFF" + longLine + "\n" + longLine, Charset.forName(charset)));
+    }
+
+    @Test
+    void shouldReadUtf8WithoutAMark() throws IOException {
+        assertEquals(LINES, read(TEXT, StandardCharsets.UTF_8));
+        assertEquals(List.of(), read("", StandardCharsets.UTF_8));
+        assertEquals(List.of("a"), read("a", StandardCharsets.UTF_8));
+        assertEquals(List.of("ab\u20ac"), read("ab\u20ac", StandardCharsets.UTF_8));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32BE", "X-UTF-32LE-BOM"})
+    void shouldRejectAWideEncodingThatNoKnownMarkNames(String charset) {
+        UTFDataFormatException e =
+                assertThrows(UTFDataFormatException.class, () -> read("secret\r\n", Charset.forName(charset)));
+
+        assertEquals(
+                "text has a NUL character, as UTF-16 without a byte order mark does, save it as UTF-8: file=x line=1",
+                e.getMessage());
+    }
+
+    @Test
+    void shouldReturnALongLineInShortParts() throws IOException {
+        String line = "x\uD83D\uDC0E".repeat(50_000);
+        byte[] text = (line + "\r\nnext").getBytes(StandardCharsets.UTF_8);
+        try (TextLineReader lines = new TextLineReader(new ByteArrayInputStream(text), "file=x")) {
+            StringBuilder parts = new StringBuilder();
+            do {
+                String part = lines.next(100);
+                assertTrue(part.length() < 20_000, "length=" + part.length());
+                parts.append(part);
+            } while (lines.isInLine());
+
+            assertEquals(line, parts.toString());
+            assertEquals("next", lines.next(100));
+        }
     }
 
     @Test
@@ -59,7 +96,7 @@ class TextLineReaderTest {
 
     @Test
     void shouldRejectATruncatedLastCharacter() {
-        byte[] cut = {'a', 0, '\n', 0, 'b'};
+        byte[] cut = {(byte) 0xFF, (byte) 0xFE, 'a', 0, '\n', 0, 'b'};
         assertThrows(UTFDataFormatException.class, () -> read(new ByteArrayInputStream(cut)));
     }
 

@@ -4,10 +4,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.epona.broker.replica.BatchId;
 import io.epona.cluster.BatchRange;
 import io.epona.cluster.NodeInspection;
+import io.epona.protocol.text.TextLineReader;
 import io.epona.server.text.JsonObjectParser;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -109,7 +108,7 @@ final class SurvivorChoice {
         JsonObjectParser parser = new JsonObjectParser();
         boolean hasNoData = false;
         try {
-            for (String line : Files.readAllLines(file)) {
+            for (String line : TextLineReader.all(file)) {
                 if (line.isBlank()) {
                     continue;
                 }
@@ -121,7 +120,7 @@ final class SurvivorChoice {
                     candidates.add(new Candidate(file, inspection(fields), members));
                 }
             }
-        } catch (JsonProcessingException | CharacterCodingException | IllegalArgumentException e) {
+        } catch (JsonProcessingException | IllegalArgumentException e) {
             throw new IOException("file is no result of epona cluster inspect --json: file=" + file, e);
         }
         if (candidates.isEmpty() && !hasNoData) {

@@ -11,7 +11,7 @@ public interface MessageBodySource extends AutoCloseable {
      * Returns the next body.
      *
      * @return null after the last one
-     * @throws IOException if the input cannot be read, or is in a legacy encoding
+     * @throws IOException if the input cannot be read, or is in an unsupported encoding
      */
     String next() throws IOException;
 

@@ -174,8 +174,27 @@ class TlsFilesTest {
     void shouldReadUtf16Files() throws Exception {
         Path wide = directory.resolve("wide.pem");
         Files.writeString(wide, "\uFEFF" + ec.replace("\n", "\r\n"), StandardCharsets.UTF_16LE);
-
         read(wide, null, null);
+
+        // This mark begins with the same byte as a JKS store.
+        read(Files.writeString(wide, "\uFEFF" + ec, StandardCharsets.UTF_16BE), null, null);
+    }
+
+    @Test
+    void shouldReadPemThatBeginsWithTheFirstByteOfAStore() throws Exception {
+        read(file("chain.pem", "0 s:CN=localhost\n" + ec), null, null);
+    }
+
+    @Test
+    void shouldRejectOtherEncodings() throws Exception {
+        Path file = directory.resolve("other.pem");
+
+        assertRefused("without a byte order mark", Files.writeString(file, ec, StandardCharsets.UTF_16LE), null, null);
+        assertRefused(
+                "text is not UTF-8",
+                Files.writeString(file, "f\u00fcr\n" + ec, StandardCharsets.ISO_8859_1),
+                null,
+                null);
     }
 
     /** As OpenSSL writes it: version, private key, public key. Only the certificate's public key has to be correct. */
