@@ -104,8 +104,7 @@
         <asm.version>9.11.1</asm.version>
         <commons-io.version>2.22.0</commons-io.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
-        <!-- Later versions reject a key with an unpaired surrogate, which an export may have: see JsonObjectParserTest. -->
-        <jackson.version>2.22.3</jackson.version>
+        <jackson.version>3.3.1</jackson.version>
         <jms-api.version>3.1.0</jms-api.version>
         <junit.version>6.1.3</junit.version>
         <lz4.version>1.17.1</lz4.version>
@@ -263,8 +262,13 @@
                 <version>${slf4j.version}</version>
             </dependency>
             <dependency>
-                <groupId>com.fasterxml.jackson.core</groupId>
+                <groupId>tools.jackson.core</groupId>
                 <artifactId>jackson-core</artifactId>
+                <version>${jackson.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>tools.jackson.jr</groupId>
+                <artifactId>jackson-jr-objects</artifactId>
                 <version>${jackson.version}</version>
             </dependency>
             <dependency>

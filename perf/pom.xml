@@ -44,8 +44,12 @@
             <artifactId>picocli</artifactId>
         </dependency>
         <dependency>
-            <groupId>com.fasterxml.jackson.core</groupId>
+            <groupId>tools.jackson.core</groupId>
             <artifactId>jackson-core</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>tools.jackson.jr</groupId>
+            <artifactId>jackson-jr-objects</artifactId>
         </dependency>
         <!-- Only to compile the application that `perf appserver` deploys. -->
         <dependency>

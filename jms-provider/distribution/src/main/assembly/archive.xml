@@ -123,6 +123,11 @@
         </file>
         <file>
             <source>${epona.root}/LICENSE</source>
+            <outputDirectory>licenses/jackson-jr-objects</outputDirectory>
+            <fileMode>0644</fileMode>
+        </file>
+        <file>
+            <source>${epona.root}/LICENSE</source>
             <outputDirectory>licenses/nimbus-jose-jwt</outputDirectory>
             <fileMode>0644</fileMode>
         </file>

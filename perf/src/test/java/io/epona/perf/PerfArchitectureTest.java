@@ -39,7 +39,7 @@ class PerfArchitectureTest {
                         .or(resideInAPackage("javax.transaction.xa.."))
                         .or(resideInAPackage("org.HdrHistogram.."))
                         .or(resideInAPackage("picocli.."))
-                        .or(resideInAPackage("com.fasterxml.jackson.core.."))
+                        .or(resideInAPackage("tools.jackson.."))
                         .or(DescribedPredicate.describe(
                                 "primitive", type -> type.getPackageName().isEmpty())))
                 .check(perf);

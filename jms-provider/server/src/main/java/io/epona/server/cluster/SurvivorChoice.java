@@ -1,6 +1,5 @@
 package io.epona.server.cluster;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.epona.broker.replica.BatchId;
 import io.epona.cluster.BatchRange;
 import io.epona.cluster.NodeInspection;
@@ -14,6 +13,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.core.exc.StreamReadException;
 
 /**
  * Chooses the node from which to recover after a lost majority, among the results of
@@ -120,7 +120,7 @@ final class SurvivorChoice {
                     candidates.add(new Candidate(file, inspection(fields), members));
                 }
             }
-        } catch (JsonProcessingException | IllegalArgumentException e) {
+        } catch (StreamReadException | IllegalArgumentException e) {
             throw new IOException("file is no result of epona cluster inspect --json: file=" + file, e);
         }
         if (candidates.isEmpty() && !hasNoData) {

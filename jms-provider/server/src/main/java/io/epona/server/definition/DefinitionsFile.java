@@ -1,6 +1,5 @@
 package io.epona.server.definition;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.epona.protocol.text.TextLineReader;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
@@ -15,6 +14,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.core.exc.StreamReadException;
 
 /** The JSON format of definitions: an object with an array for each kind. */
 final class DefinitionsFile {
@@ -95,7 +95,7 @@ final class DefinitionsFile {
         }
         try {
             return new JsonObjectParser().parseWithComments(text.toString());
-        } catch (JsonProcessingException e) {
+        } catch (StreamReadException e) {
             throw new InvalidImportException("file is not valid JSON: line="
                     + e.getLocation().getLineNr() + " column=" + e.getLocation().getColumnNr() + " cause="
                     + e.getOriginalMessage());

@@ -1,6 +1,5 @@
 package io.epona.server.journal;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.epona.protocol.text.TextLineReader;
 import io.epona.server.text.JsonObjectParser;
 import io.epona.server.text.JsonWriter;
@@ -12,6 +11,7 @@ import java.io.StringReader;
 import java.io.UTFDataFormatException;
 import java.util.Map;
 import java.util.Objects;
+import tools.jackson.core.exc.StreamReadException;
 
 /** Parses the JSON lines of an export file. Confined to one thread. */
 final class ExportFileReader {
@@ -127,7 +127,7 @@ final class ExportFileReader {
                 line = lines.isInLine() ? lines.next(PART_LENGTH) : nextLine();
             }
             return line == null ? null : lines.isInLine() ? json.parse(new LongLine(line)) : json.parse(line);
-        } catch (JsonProcessingException e) {
+        } catch (StreamReadException e) {
             problem = "line is not JSON: column=" + e.getLocation().getColumnNr() + " cause=" + e.getOriginalMessage();
         } catch (UTFDataFormatException e) {
             problem = e.getMessage();

@@ -2,18 +2,35 @@ package io.epona.server.text;
 
 import io.epona.logging.InertText;
 import io.epona.protocol.row.Row;
+import io.epona.protocol.text.Utf8;
 import java.io.IOException;
+import java.io.StringWriter;
+import java.io.Writer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
+import java.util.regex.Pattern;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.SerializableString;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.io.CharacterEscapes;
+import tools.jackson.core.io.SerializedString;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
 
-/** Writes values as single-line JSON. */
+/** Writes values as single-line JSON, which is {@linkplain InertText inert} on a terminal. */
 public final class JsonWriter {
-    private static final int FIRST_PRINTABLE_AFTER_ASCII = 0xa0;
-    private static final List<String> ESCAPES = IntStream.range(0, FIRST_PRINTABLE_AFTER_ASCII)
-            .mapToObj(JsonWriter::unicodeEscape)
-            .toList();
+    private static final int PART_LENGTH = 4096;
+
+    private static final JsonFactory FACTORY = JsonFactory.builder()
+            .characterEscapes(new TerminalEscapes())
+            .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
+            .disable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
+            // Output that has failed halfway must not look complete.
+            .disable(StreamWriteFeature.AUTO_CLOSE_CONTENT)
+            .build();
 
     private JsonWriter() {}
 
@@ -22,7 +39,7 @@ public final class JsonWriter {
         return LazilyGeneratedText.join(out -> write(value, out));
     }
 
-    /** Returns a JSON string. It is also {@linkplain InertText inert} on a terminal. */
+    /** Returns a JSON string. */
     public static String quoted(String text) {
         return of(text);
     }
@@ -34,34 +51,10 @@ public final class JsonWriter {
      *     LazilyGeneratedText} or null
      */
     public static void write(Object value, TextSink out) throws IOException {
-        if (value instanceof Row row) {
-            write(row.toMap(), out);
-        } else if (value instanceof Map<?, ?> map) {
-            out.write("{");
-            String separator = "";
-            for (Map.Entry<?, ?> entry : map.entrySet()) {
-                out.write(separator);
-                writeMember(entry.getKey().toString(), entry.getValue(), out);
-                separator = ",";
-            }
-            out.write("}");
-        } else if (value instanceof List<?> list) {
-            out.write("[");
-            String separator = "";
-            for (Object element : list) {
-                out.write(separator);
-                write(element, out);
-                separator = ",";
-            }
-            out.write("]");
-        } else if (isLiteral(value)) {
-            out.write(String.valueOf(value));
-        } else {
-            LazilyGeneratedText text =
-                    value instanceof LazilyGeneratedText streamed ? streamed : LazilyGeneratedText.of(value.toString());
-            out.write("\"");
-            text.writeTo((part, offset, length) -> escape(part, offset, offset + length, out));
-            out.write("\"");
+        try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), new SinkWriter(out))) {
+            write(value, json);
+        } catch (JacksonIOException e) {
+            throw e.getCause();
         }
     }
 
@@ -72,42 +65,114 @@ public final class JsonWriter {
         write(value, out);
     }
 
-    private static boolean isLiteral(Object value) {
-        return value == null
-                || value instanceof Boolean
-                || value instanceof Number number && Double.isFinite(number.doubleValue());
-    }
-
-    private static void escape(String text, int start, int end, TextSink out) throws IOException {
-        int plainStart = start;
-        for (int i = start; i < end; i++) {
-            char c = text.charAt(i);
-            String escape;
-            if (c == '"' || c == '\\') {
-                escape = c == '"' ? "\\\"" : "\\\\";
-            } else if (c < ' ' || c > '~' && c < FIRST_PRINTABLE_AFTER_ASCII) {
-                escape = ESCAPES.get(c);
-            } else if (InertText.isActive(c)) {
-                escape = unicodeEscape(c);
-            } else if (!Character.isSurrogate(c)) {
-                continue;
-            } else if (i + 1 < end && Character.isSurrogatePair(c, text.charAt(i + 1))) {
-                i++;
-                continue;
-            } else {
-                // UTF-8 cannot encode an unpaired surrogate.
-                escape = unicodeEscape(c);
+    private static void write(Object value, JsonGenerator json) throws IOException {
+        if (value instanceof String text) {
+            json.writeString(text);
+        } else if (value instanceof Number number && Double.isFinite(number.doubleValue())) {
+            json.writeNumber(number.toString());
+        } else if (value instanceof Boolean truth) {
+            json.writeBoolean(truth);
+        } else if (value instanceof Row row) {
+            write(row.toMap(), json);
+        } else if (value instanceof Map<?, ?> map) {
+            json.writeStartObject();
+            for (Map.Entry<?, ?> entry : map.entrySet()) {
+                write(entry.getValue(), json.writeName(entry.getKey().toString()));
             }
-            if (i > plainStart) {
-                out.write(text, plainStart, i - plainStart);
+            json.writeEndObject();
+        } else if (value instanceof List<?> list) {
+            json.writeStartArray();
+            for (Object element : list) {
+                write(element, json);
             }
-            out.write(escape);
-            plainStart = i + 1;
+            json.writeEndArray();
+        } else if (value instanceof LazilyGeneratedText text) {
+            json.writeRawValue("\"");
+            text.writeTo((part, offset, length) -> writeInString(part, offset, offset + length, json));
+            json.writeRaw('"');
+        } else if (value == null) {
+            json.writeNull();
+        } else {
+            json.writeString(value.toString());
         }
-        out.write(text, plainStart, end - plainStart);
     }
 
-    private static String unicodeEscape(int c) {
-        return "\\u" + HexFormat.of().toHexDigits((char) c);
+    /** A generator cannot be given a string in parts, so a second one escapes each part. */
+    private static void writeInString(String text, int start, int end, JsonGenerator json) {
+        for (int from = start; from < end; from += PART_LENGTH) {
+            StringWriter quoted = new StringWriter();
+            try (JsonGenerator part = FACTORY.createGenerator(ObjectWriteContext.empty(), quoted)) {
+                part.writeString(text.substring(from, Math.min(end, from + PART_LENGTH)));
+            }
+            json.writeRaw(quoted.getBuffer().substring(1, quoted.getBuffer().length() - 1));
+        }
+    }
+
+    private static String unicodeEscape(char c) {
+        return "\\u" + HexFormat.of().toHexDigits(c);
+    }
+
+    /** Escapes all control characters by their numbers. */
+    private static final class TerminalEscapes extends CharacterEscapes {
+        private static final long serialVersionUID = 1L;
+
+        private final int[] ascii = standardAsciiEscapesForJSON();
+
+        TerminalEscapes() {
+            for (int c = 0; c < ascii.length; c++) {
+                ascii[c] = Character.isISOControl(c) ? ESCAPE_STANDARD : c == '/' ? ESCAPE_NONE : ascii[c];
+            }
+        }
+
+        @Override
+        public int[] getEscapeCodesForAscii() {
+            return ascii;
+        }
+
+        @Override
+        public SerializableString getEscapeSequence(int c) {
+            return InertText.isActive((char) c) ? new SerializedString(unicodeEscape((char) c)) : null;
+        }
+    }
+
+    /**
+     * Escapes unpaired surrogates, which UTF-8 cannot encode. {@link CharacterEscapes} sees one character at a time,
+     * and would have to escape every emoji too.
+     */
+    private static final class SinkWriter extends Writer {
+        private static final Pattern UNPAIRED = Pattern.compile("\\p{Cs}");
+
+        private final TextSink out;
+        /** A high surrogate that has ended the last write. At least a closing quote follows it. */
+        private String held = "";
+
+        SinkWriter(TextSink out) {
+            this.out = out;
+        }
+
+        @Override
+        public void write(char[] characters, int offset, int length) throws IOException {
+            String text = held.concat(new String(characters, offset, length));
+            int end = text.length()
+                    - (!text.isEmpty() && Character.isHighSurrogate(text.charAt(text.length() - 1)) ? 1 : 0);
+            held = text.substring(end);
+            text = text.substring(0, end);
+            out.write(
+                    Utf8.isWellFormed(text)
+                            ? text
+                            : UNPAIRED.matcher(text)
+                                    .replaceAll(match ->
+                                            "\\" + unicodeEscape(match.group().charAt(0))));
+        }
+
+        @Override
+        public void flush() {
+            // The sink's owner flushes it.
+        }
+
+        @Override
+        public void close() {
+            // The sink stays open for the next value.
+        }
     }
 }

@@ -41,7 +41,8 @@ public record ExportedMessage(
 
     /**
      * @param values typed values by name; null if there are none, or they are malformed
-     * @param malformed the encoded properties in Base64, if they cannot be decoded
+     * @param malformed the encoded properties in Base64, if they cannot be decoded, or {@code values} lacks a name that
+     *     has an unpaired surrogate
      * @param envelope in Base64
      */
     public record Properties(
@@ -61,7 +62,7 @@ public record ExportedMessage(
 
     /**
      * @param content text, Base64, or a map or list of typed values; null if there is none, or it is malformed
-     * @param malformed the stored body in Base64, if it cannot be decoded
+     * @param malformed the stored body in Base64, if it cannot be decoded, or a key has an unpaired surrogate
      */
     public record Body(
             @Column("bodyKind") String kind,

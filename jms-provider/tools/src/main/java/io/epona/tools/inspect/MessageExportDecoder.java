@@ -5,18 +5,22 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.compression.MessageCompression;
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.message.EncodedMessage.MessagePart;
+import io.epona.protocol.message.TypedValue;
 import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.BodyKind;
 import io.epona.protocol.wire.DestinationKind;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
 /**
  * Decodes stored messages into the fields of the export format, from which the same bytes can be encoded again.
- * Malformed parts, such as properties from a faulty client, are kept unchanged in Base64.
+ * Malformed parts, such as properties from a faulty client, are kept unchanged in Base64. So are properties and maps
+ * with an unpaired surrogate in a name, which JSON parsers may reject.
  */
 final class MessageExportDecoder {
     private MessageExportDecoder() {}
@@ -80,9 +84,25 @@ final class MessageExportDecoder {
                 : null;
         // The property was an instruction for one import, and is no part of the message.
         boolean wasOnlyTargets = properties.remove(ImportTargets.PROPERTY) != null && properties.isEmpty();
+        if (properties.keySet().removeIf(name -> !Utf8.isWellFormed(name))) {
+            // An import takes the flags for groups and durability from the readable ones.
+            return new ExportedMessage.Properties(properties, base64(withoutTargets(values, encoded)), null);
+        }
         return wasOnlyTargets && envelope == null
                 ? ExportedMessage.Properties.NONE
                 : new ExportedMessage.Properties(properties, null, envelope);
+    }
+
+    /** @param encoded the values, followed by any envelope */
+    private static byte[] withoutTargets(byte[] values, byte[] encoded) {
+        List<TypedValue> kept = TypedValue.decodeAll(values);
+        kept.removeIf(value -> Utf8.decode(value.name()).equals(ImportTargets.PROPERTY));
+        byte[] start = TypedValue.encodeAll(kept);
+        int envelopeLength = encoded.length - values.length;
+        return ByteBuffer.allocate(start.length + envelopeLength)
+                .put(start)
+                .put(encoded, values.length, envelopeLength)
+                .array();
     }
 
     private static ExportedMessage.Body body(EncodedMessage message) {
@@ -99,12 +119,15 @@ final class MessageExportDecoder {
         return new ExportedMessage.Body(kind, message.isCompressed(), content, malformed);
     }
 
-    /** Returns null if the body is malformed. */
+    /** Returns null if the body is malformed, or has a key with an unpaired surrogate. */
     private static Object decodeBody(BodyKind kind, byte[] bytes) {
         return switch (kind) {
             case TEXT -> Utf8.decodeExactly(bytes);
             case BYTES, OBJECT -> base64(bytes);
-            case MAP -> TypedValueExportDecoder.named(bytes);
+            case MAP -> {
+                Map<String, Object> map = TypedValueExportDecoder.named(bytes);
+                yield map != null && map.keySet().stream().allMatch(Utf8::isWellFormed) ? map : null;
+            }
             case STREAM -> TypedValueExportDecoder.unnamed(bytes);
             case EMPTY, NULL_VAL -> null;
         };

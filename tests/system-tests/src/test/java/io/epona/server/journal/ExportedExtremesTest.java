@@ -2,6 +2,7 @@ package io.epona.server.journal;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -114,7 +115,7 @@ class ExportedExtremesTest {
         message.setStringProperty("text", ALL_CHARACTERS);
         message.setDoubleProperty("zero", -0.0);
         message.setString("\u0001".repeat(Protocol.MAX_TEXT_LENGTH), null);
-        message.setChar("\uD800", '\uDC00');
+        message.setChar("half", '\uDC00');
         for (int i = 0; i < 1024; i++) {
             // Names of equal hash, for the multiplier 33
             message.setFloat(Integer.toBinaryString(1024 + i).replace("0", "Ab").replace("1", "BA"), Float.MIN_VALUE);
@@ -190,6 +191,26 @@ class ExportedExtremesTest {
 
         String exported = Files.readString(directory.resolve("second"));
         fields.forEach(field -> assertTrue(exported.contains(field), field));
+    }
+
+    @Test
+    void shouldImportKeysWithUnpairedSurrogatesAndExportThemInBase64() throws Exception {
+        String line = "{\"destination\":\"queue://q\",\"properties\":{\"a\\ud83d\":{\"int\":1},"
+                + "\"JMSXGroupID\":{\"string\":\"g\"}},\"bodyKind\":\"map\",\"body\":{\"\\udc00\":{\"int\":2}}}";
+        assertSucceeds(CliResult.run(HEADER + line + END, "journal", "import", at("source")));
+
+        transfer();
+
+        String exported = Files.readString(directory.resolve("second"));
+        assertFalse(exported.contains("\\ud"), exported);
+        assertTrue(exported.contains("{\"JMSXGroupID\":{\"string\":\"g\"}},\"propertiesBase64\""), exported);
+        try (EponaBroker broker = start("copy");
+                JMSContext context = new EponaConnectionFactory(broker.uri()).createContext()) {
+            Message found = receive(context, "q");
+
+            assertEquals(1, found.getIntProperty("a\uD83D"));
+            assertEquals(Map.of("\uDC00", 2), found.getBody(Map.class));
+        }
     }
 
     @Test

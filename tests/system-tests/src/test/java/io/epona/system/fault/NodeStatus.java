@@ -2,8 +2,6 @@ package io.epona.system.fault;
 
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.server.console.JsonSchemaCheck;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 
@@ -23,12 +21,7 @@ record NodeStatus(String role, long term, long logPosition, List<String> roles, 
     }
 
     private static NodeStatus parse(String json, int number) {
-        List<?> members;
-        try {
-            members = (List<?>) ((Map<?, ?>) JsonSchemaCheck.parse(json)).get("members");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        List<?> members = (List<?>) ((Map<?, ?>) JsonSchemaCheck.parse(json)).get("members");
         Map<?, ?> self = (Map<?, ?>) members.get(number);
         return new NodeStatus(
                 (String) self.get("role"),
