@@ -203,7 +203,16 @@
                                         <exclude>io/netty/handler/codec/http/HttpContentDecompressor*</exclude>
                                         <exclude>io/netty/handler/codec/http/cors/**</exclude>
                                         <exclude>io/netty/handler/codec/http/multipart/**</exclude>
-                                        <exclude>io/netty/handler/codec/http/websocketx/**</exclude>
+                                        <exclude>io/netty/handler/codec/http/websocketx/extensions/**</exclude>
+                                        <exclude>io/netty/handler/codec/http/websocketx/*00*</exclude>
+                                        <exclude>io/netty/handler/codec/http/websocketx/*07*</exclude>
+                                        <exclude>io/netty/handler/codec/http/websocketx/*Aggregator*</exclude>
+                                        <exclude>io/netty/handler/codec/http/websocketx/*Chunked*</exclude>
+                                        <exclude>io/netty/handler/codec/http/websocketx/*Client*</exclude>
+                                        <exclude>io/netty/handler/codec/http/websocketx/*Factory*</exclude>
+                                        <exclude>io/netty/handler/codec/http/websocketx/*Protocol*</exclude>
+                                        <exclude>io/netty/handler/codec/http/websocketx/*Scheme*</exclude>
+                                        <exclude>io/netty/handler/codec/http/websocketx/Utf8*</exclude>
                                         <exclude>io/netty/handler/codec/rtsp/**</exclude>
                                         <exclude>io/netty/handler/codec/spdy/**</exclude>
                                         <exclude>io/netty/handler/ipfilter/**</exclude>

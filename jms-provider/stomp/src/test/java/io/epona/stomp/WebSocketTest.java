@@ -122,6 +122,23 @@ class WebSocketTest {
     }
 
     @Test
+    void shouldCheckEveryOriginOfARequest() throws Exception {
+        String origins = "Origin: https://broker.example\r\nOrigin: https://other.example\r\n\r\n";
+
+        assertTrue(BROKER.socket().write(REQUEST + origins).readLine().startsWith("HTTP/1.1 403"));
+    }
+
+    @Test
+    void shouldAcceptARequestUpToItsLimit() throws Exception {
+        String cookie = "Cookie: " + "x".repeat(32 * 1024 - REQUEST.length() - "Cookie: \r\n\r\n".length());
+
+        assertTrue(
+                BROKER.socket().write(REQUEST + cookie + "\r\n\r\n").readLine().startsWith("HTTP/1.1 101"));
+        assertTrue(
+                BROKER.socket().write(REQUEST + cookie + "x\r\n\r\n").readLine().startsWith("HTTP/1.1 431"));
+    }
+
+    @Test
     void shouldRejectOtherHttpRequests() throws Exception {
         assertTrue(BROKER.socket()
                 .write("GET / HTTP/1.1\r\nHost: h\r\n\r\n")
@@ -139,7 +156,7 @@ class WebSocketTest {
                 .write(new byte[] {(byte) 0x81, 1, '\n'})
                 .readToEnd();
 
-        assertTrue(replies.contains("Sec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n"), replies);
+        assertTrue(replies.contains("sec-websocket-accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n"), replies);
         assertTrue(replies.contains("ERROR\nmessage:EPONA-1001"), replies);
         assertTrue(replies.endsWith("\u0088\u0002\u0003ê"), replies);
     }

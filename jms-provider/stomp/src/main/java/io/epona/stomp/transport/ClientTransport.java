@@ -7,6 +7,14 @@ import io.epona.shaded.io.netty.buffer.ByteBufUtil;
 import io.epona.shaded.io.netty.buffer.Unpooled;
 import io.epona.shaded.io.netty.channel.Channel;
 import io.epona.shaded.io.netty.channel.ChannelFuture;
+import io.epona.shaded.io.netty.handler.codec.http.FullHttpResponse;
+import io.epona.shaded.io.netty.handler.codec.http.HttpResponseEncoder;
+import io.epona.shaded.io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
+import io.epona.shaded.io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
+import io.epona.shaded.io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
+import io.epona.shaded.io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
+import io.epona.shaded.io.netty.handler.codec.http.websocketx.WebSocket13FrameEncoder;
+import io.epona.shaded.io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.epona.stomp.frame.FrameEncoder;
 import io.epona.stomp.frame.StompException;
 import java.nio.charset.StandardCharsets;
@@ -14,11 +22,6 @@ import java.util.function.Consumer;
 
 /** One client's byte stream, which is a WebSocket if it begins with an HTTP request. Event loop only; never flushes. */
 public final class ClientTransport {
-    private static final int NORMAL_CLOSURE = 1000;
-    private static final int GOING_AWAY = 1001;
-    private static final int PROTOCOL_ERROR = 1002;
-    private static final int POLICY_VIOLATION = 1008;
-
     private final Channel channel;
     private final AllowedOrigins origins;
     private final Consumer<ByteBuf> onData;
@@ -48,11 +51,12 @@ public final class ClientTransport {
             handshake = in.getByte(in.readerIndex()) == 'G' ? new WebSocketHandshake(origins) : null;
         }
         if (handshake != null) {
-            String response = handshake.read(in);
+            FullHttpResponse response = handshake.read(in);
             if (response == null) {
                 return true;
             }
             writeHttp(response);
+            channel.pipeline().addLast(new WebSocket13FrameEncoder(false));
             handshake = null;
             webSocket = new WebSocketDecoder(onData, this::onPing);
         }
@@ -66,7 +70,7 @@ public final class ClientTransport {
     /** A client that does not read gets no pongs, which would pile up. */
     private void onPing(byte[] payload) {
         if (channel.isWritable()) {
-            writeMessage(WebSocketDecoder.PONG, Unpooled.wrappedBuffer(payload));
+            channel.write(new PongWebSocketFrame(Unpooled.wrappedBuffer(payload)));
         }
     }
 
@@ -86,25 +90,14 @@ public final class ClientTransport {
         }
         // A browser closes the WebSocket if a text message is not UTF-8, and old clients cannot read binary ones.
         boolean isText = ByteBufUtil.isText(bytes, StandardCharsets.UTF_8);
-        return writeMessage(isText ? WebSocketDecoder.TEXT : WebSocketDecoder.BINARY, bytes);
+        return channel.write(isText ? new TextWebSocketFrame(bytes) : new BinaryWebSocketFrame(bytes));
     }
 
-    private ChannelFuture writeMessage(int opcode, ByteBuf payload) {
-        int length = payload.readableBytes();
-        ByteBuf header = channel.alloc().ioBuffer(2 + Long.BYTES).writeByte(WebSocketDecoder.FINAL | opcode);
-        if (length <= WebSocketDecoder.MAX_SHORT_LENGTH) {
-            header.writeByte(length);
-        } else if (length <= Character.MAX_VALUE) {
-            header.writeByte(WebSocketDecoder.LENGTH_16).writeShort(length);
-        } else {
-            header.writeByte(WebSocketDecoder.LENGTH_64).writeLong(length);
-        }
-        channel.write(header);
-        return channel.write(payload);
-    }
-
-    private void writeHttp(String response) {
-        channel.write(Unpooled.copiedBuffer(response, StandardCharsets.ISO_8859_1));
+    private void writeHttp(FullHttpResponse response) {
+        HttpResponseEncoder encoder = new HttpResponseEncoder();
+        channel.pipeline().addLast(encoder);
+        channel.write(response);
+        channel.pipeline().remove(encoder);
     }
 
     /**
@@ -124,15 +117,19 @@ public final class ClientTransport {
             write(lastFrame);
         }
         if (webSocket != null) {
-            writeMessage(WebSocketDecoder.CLOSE, Unpooled.copyShort(error == null ? NORMAL_CLOSURE : closeCode(error)));
+            channel.write(new CloseWebSocketFrame(closeStatus(error), ""));
         }
     }
 
-    private static int closeCode(CoreError error) {
-        if (error.isOutage()) {
-            return GOING_AWAY;
+    private static WebSocketCloseStatus closeStatus(CoreError error) {
+        if (error == null) {
+            return WebSocketCloseStatus.NORMAL_CLOSURE;
+        } else if (error.isOutage()) {
+            return WebSocketCloseStatus.ENDPOINT_UNAVAILABLE;
         }
-        return error.code() == ErrorCode.MALFORMED_FRAME ? PROTOCOL_ERROR : POLICY_VIOLATION;
+        return error.code() == ErrorCode.MALFORMED_FRAME
+                ? WebSocketCloseStatus.PROTOCOL_ERROR
+                : WebSocketCloseStatus.POLICY_VIOLATION;
     }
 
     /** The memory of an incomplete HTTP request. */

@@ -10,20 +10,24 @@ import java.util.function.Consumer;
 /**
  * Turns a client's WebSocket frames into a stream of bytes, as they arrive. Message boundaries mean nothing to STOMP,
  * so no data frame is buffered, and its length needs no limit.
+ *
+ * <p>Netty's decoder does not fit the socket budget, because it returns only whole frames. A WebSocket frame may hold
+ * any number of STOMP frames, so a valid one can exceed the budget's reserve, which fits one message. Before the login,
+ * the limits of {@code CONNECT} would apply only after a whole frame had been buffered.
  */
 final class WebSocketDecoder {
-    static final int FINAL = 0x80;
-    static final int CONTINUATION = 0;
-    static final int TEXT = 1;
-    static final int BINARY = 2;
-    static final int CLOSE = 8;
-    static final int PING = 9;
-    static final int PONG = 10;
+    private static final int FINAL = 0x80;
+    private static final int CONTINUATION = 0;
+    private static final int TEXT = 1;
+    private static final int BINARY = 2;
+    private static final int CLOSE = 8;
+    private static final int PING = 9;
+    private static final int PONG = 10;
     /** The longest payload whose length fits in the second byte, and the limit for control frames. */
-    static final int MAX_SHORT_LENGTH = 125;
+    private static final int MAX_SHORT_LENGTH = 125;
 
-    static final int LENGTH_16 = 126;
-    static final int LENGTH_64 = 127;
+    private static final int LENGTH_16 = 126;
+    private static final int LENGTH_64 = 127;
 
     private static final int RESERVED = 0x70;
     private static final int MASKED = 0x80;
