@@ -47,7 +47,7 @@ final class CdsTrainingRun {
             awaitBroker(port);
             String url = "epona://127.0.0.1:" + port;
             EponaCli.execute("send", "queue://rehearsal", "--count", "1", "--url", url);
-            EponaCli.execute("receive", "queue://rehearsal", "--count", "1", "--url", url);
+            EponaCli.execute("receive", "queue://rehearsal", "--count", "1", "--json", "--url", url);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
