@@ -190,7 +190,7 @@ class JournalTransferSystemTest {
         assertSays(
                 noHeader,
                 "epona: nothing was imported: line=1 cause=input is not an export, expected the header "
-                        + HEADER.replace('1', '2'));
+                        + HEADER.replace('1', '5'));
         assertEquals(List.of("first", "first", "last"), other.receiveAll("orders"));
     }
 
