@@ -15,7 +15,7 @@ import io.epona.protocol.shard.ShardCut;
  * @param effectsVersion of a primary the version that it writes, otherwise the highest that the site can store
  * @param lag as the primary has last measured it
  * @param silentMs the time since the other site was last heard, or since this one started
- * @param logLength the size of the log, which a bootstrap copies; 0 from a release that does not report it
+ * @param logLength the size of the log, which a bootstrap copies
  */
 public record SiteStatus(
         SiteState state,

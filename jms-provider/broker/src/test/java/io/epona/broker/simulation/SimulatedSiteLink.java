@@ -6,6 +6,7 @@ import io.epona.broker.site.ShippedRecords;
 import io.epona.broker.site.SiteAgent;
 import io.epona.broker.site.SiteRequest;
 import io.epona.broker.site.SiteResponse;
+import io.epona.broker.site.SiteStatus;
 import io.epona.broker.site.link.SiteCodecRoundTrip;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -30,6 +31,7 @@ final class SimulatedSiteLink {
     private final Random random;
     private final Queue<Runnable> inTransit = new ArrayDeque<>();
     private UnaryOperator<LogChunk> alteration = UnaryOperator.identity();
+    private int versionLimit = Integer.MAX_VALUE;
     private int maxPollMs = 100;
     private long pollNs;
     private long stalledUntilNs;
@@ -85,6 +87,11 @@ final class SimulatedSiteLink {
     /** Changes each chunk that has records. */
     void alter(UnaryOperator<LogChunk> newAlteration) {
         alteration = newAlteration;
+    }
+
+    /** Makes the other site's responses advertise at most this effects version, as if it ran an older release. */
+    void limitVersion(int version) {
+        versionLimit = version;
     }
 
     /** Delivers a message or sends a request; returns whether either was due. */
@@ -150,13 +157,28 @@ final class SimulatedSiteLink {
 
     private void send(SiteResponse response) {
         SiteResponse arriving = SiteCodecRoundTrip.of(
-                new SiteResponse(response.status(), response.chunk().map(this::carry), response.refusal()));
+                new SiteResponse(carry(response.status()), response.chunk().map(this::carry), response.refusal()));
         send(areResponsesLost, () -> {
             from.call(agent -> agent.onResponse(arriving));
             if (hasMore(arriving) && !from.status().problem().exists()) {
                 pollNs = 0;
             }
         });
+    }
+
+    private SiteStatus carry(SiteStatus status) {
+        return new SiteStatus(
+                status.state(),
+                status.phase(),
+                status.mark(),
+                status.markTimeMs(),
+                Math.min(status.effectsVersion(), versionLimit),
+                status.lag(),
+                status.silentMs(),
+                status.problem(),
+                status.shard(),
+                status.configuration(),
+                status.logLength());
     }
 
     private LogChunk carry(LogChunk chunk) {

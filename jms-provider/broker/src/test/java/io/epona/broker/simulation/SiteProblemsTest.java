@@ -105,6 +105,29 @@ class SiteProblemsTest {
     }
 
     @Test
+    void shouldFollowAPrimaryBelowTheFloorOnlyOnceItIsUpgraded() {
+        sites.linkFrom(standby).limitVersion(EffectsSchemaVersions.FLOOR - 1);
+
+        assertStandbyStoresNothing(Kind.OLDER_VERSION);
+        assertRejected(primary, SiteAgent::switchOver, "stop all nodes of both sites first");
+
+        sites.linkFrom(standby).limitVersion(EffectsSchemaVersions.SUPPORTED);
+        scenario.assertSwitchesOver(primary);
+    }
+
+    @Test
+    void shouldBeFencedByAPromotedSiteBelowTheFloor() {
+        primary.stop(RestartKind.POWER_LOSS);
+        promote(standby);
+        sites.linkFrom(primary).limitVersion(EffectsSchemaVersions.FLOOR - 1);
+
+        primary.start();
+
+        sites.await(() -> primary.isServing() || primary.status().role() == SiteRole.FENCED, "a fence");
+        assertFalse(primary.isServing());
+    }
+
+    @Test
     void shouldRequestDamagedRecordsAgain() {
         SimulatedSiteLink link = sites.linkFrom(standby);
         link.alter(link::damage);
