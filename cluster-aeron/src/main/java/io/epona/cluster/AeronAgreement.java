@@ -6,7 +6,6 @@ import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.MemberChange;
 import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.broker.replica.PeerClocks;
-import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ResyncJournalFile;
 import io.epona.cluster.base.ClusterNodeCounters;
 import io.epona.cluster.base.ClusterNodeThreads;
@@ -231,9 +230,9 @@ public final class AeronAgreement implements Agreement {
     }
 
     @Override
-    public void propose(Place place, byte[] batch) {
+    public void propose(BatchId batchId, byte[] batch) {
         if (node != null) {
-            node.propose(place.batchId(), batch);
+            node.propose(batchId, batch);
         }
     }
 

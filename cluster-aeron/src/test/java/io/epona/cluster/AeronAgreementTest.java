@@ -8,7 +8,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
-import io.epona.broker.replica.Place;
+import io.epona.broker.replica.BatchId;
 import io.epona.cluster.raft.AeronNodeLifecycle;
 import io.epona.shaded.io.aeron.cluster.ConsensusModule;
 import io.epona.testing.Extended;
@@ -101,7 +101,7 @@ class AeronAgreementTest {
             proposed++;
             byte[] batch = new byte[length];
             ByteBuffer.wrap(batch).order(ByteOrder.nativeOrder()).putInt(0, proposed);
-            agreements[leader].propose(new Place(witnesses[leader].ledTerm, proposed), batch);
+            agreements[leader].propose(new BatchId(witnesses[leader].ledTerm, proposed), batch);
         }
     }
 

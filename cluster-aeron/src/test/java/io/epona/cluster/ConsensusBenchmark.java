@@ -1,6 +1,6 @@
 package io.epona.cluster;
 
-import io.epona.broker.replica.Place;
+import io.epona.broker.replica.BatchId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,7 +63,7 @@ final class ConsensusBenchmark implements AutoCloseable {
         private volatile long count;
 
         @Override
-        public void onBatch(Place batchId, DirectBuffer batch, int offset, int length, long logPosition) {
+        public void onBatch(BatchId batchId, DirectBuffer batch, int offset, int length, long logPosition) {
             count += length / MESSAGE_LENGTH;
         }
     }
@@ -90,7 +90,7 @@ final class ConsensusBenchmark implements AutoCloseable {
         while (System.nanoTime() < endNs) {
             int free = (int) (window - (proposed - counter.count));
             long nowNs = System.nanoTime();
-            node.propose(new Place(counter.ledTerm, ++sequence), new byte[free * MESSAGE_LENGTH]);
+            node.propose(new BatchId(counter.ledTerm, ++sequence), new byte[free * MESSAGE_LENGTH]);
             proposed += free;
             while (proposed - counter.count == window) {
                 LockSupport.parkNanos(1);

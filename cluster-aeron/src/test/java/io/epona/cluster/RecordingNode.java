@@ -3,7 +3,6 @@ package io.epona.cluster;
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.BatchId;
 import io.epona.broker.replica.LastCommittedJournalBatch;
-import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ResyncPinnedJournal;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import java.io.IOException;
@@ -46,12 +45,12 @@ class RecordingNode implements Agreement.Member {
     }
 
     @Override
-    public void onCommitted(Place place) {
-        committed = place.batchId();
+    public void onCommitted(BatchId batchId) {
+        committed = batchId;
     }
 
     @Override
-    public void onBatch(Place batchId, DirectBuffer batch, int offset, int length, long logPosition) {
+    public void onBatch(BatchId batchId, DirectBuffer batch, int offset, int length, long logPosition) {
         burden.run();
         heard.add(new Heard(batch.getInt(offset), logPosition));
     }

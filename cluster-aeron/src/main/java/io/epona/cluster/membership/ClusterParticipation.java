@@ -7,7 +7,6 @@ import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.LastCommittedJournalBatch;
 import io.epona.broker.replica.NodeResyncReason;
 import io.epona.broker.replica.NodeResyncRequiredException;
-import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ResyncPinnedJournal;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.cluster.base.ChangedConditionLogger;
@@ -363,9 +362,7 @@ public final class ClusterParticipation {
         lastLog = log.extent();
         applier.onRecovered(log.snapshots());
         lifecycle.start(
-                () -> raft.start(log, applier::wake, batchId -> member.onCommitted(Place.of(batchId))),
-                this::onStarted,
-                this::onStartFailed);
+                () -> raft.start(log, applier::wake, member::onCommitted), this::onStarted, this::onStartFailed);
     }
 
     private void checkMtu(RaftLogStartupRepair.Recovered log) {

@@ -2,7 +2,6 @@ package io.epona.cluster.membership;
 
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.ClusterView.Role;
-import io.epona.broker.replica.Place;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.NodeSettings;
@@ -161,8 +160,7 @@ final class CommittedEventApplier {
     }
 
     private void apply(AeronNodeLifecycle current, RaftCommittedEventQueue.Batch batch) {
-        member.onBatch(
-                Place.of(batch.batchId()), batch.fragments().join(joined), 0, batch.length(), batch.logPosition());
+        member.onBatch(batch.batchId(), batch.fragments().join(joined), 0, batch.length(), batch.logPosition());
         // After a restart of Aeron the log is replayed from a snapshot.
         logPosition = Math.max(logPosition, batch.logPosition());
         snapshotIfDue(current);

@@ -3,7 +3,6 @@ package io.epona.cluster.raft;
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.BatchId;
 import io.epona.broker.replica.LastCommittedJournalBatch;
-import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ResyncPinnedJournal;
 import io.epona.cluster.node.ClusterNode;
 import io.epona.journal.JournalOpenException;
@@ -96,18 +95,17 @@ final class BatchProposer implements Agreement.Member {
     }
 
     @Override
-    public void onBatch(Place place, DirectBuffer batch, int offset, int length, long logPosition) {
+    public void onBatch(BatchId batchId, DirectBuffer batch, int offset, int length, long logPosition) {
         byte[] content = new byte[length];
         batch.getBytes(offset, content);
         byte[] stamp = Arrays.copyOfRange(content, length - RaftInvariants.STAMP_LENGTH, length);
-        RaftInvariants.Batch applied =
-                new RaftInvariants.Batch(place.batchId(), logPosition, Arrays.hashCode(content), stamp);
+        RaftInvariants.Batch applied = new RaftInvariants.Batch(batchId, logPosition, Arrays.hashCode(content), stamp);
         int count = cluster.invariants().onApplied(id, journalCount, applied);
         if (count > journalCount) {
-            journal.append(place.batchId(), logPosition);
+            journal.append(batchId, logPosition);
         }
         journalCount = count;
-        lastConfirmedSequence = place.batchId().sequence();
+        lastConfirmedSequence = batchId.sequence();
     }
 
     @Override

@@ -45,7 +45,7 @@ public interface Agreement extends AutoCloseable {
      *
      * @param batchId the successor of the last proposed batch
      */
-    void propose(Place batchId, byte[] batch);
+    void propose(BatchId batchId, byte[] batch);
 
     /**
      * Called before the first {@link #admit} if the broker's clients need credentials.
@@ -206,7 +206,7 @@ public interface Agreement extends AutoCloseable {
          * An early notice that a batch is committed, so that a leader can confirm it without a further thread handoff.
          * It is optional, and {@link #onBatch} follows. Any thread; never blocks.
          */
-        default void onCommitted(Place batchId) {
+        default void onCommitted(BatchId batchId) {
             // A member without clients can wait for the batch itself.
         }
 
@@ -217,7 +217,7 @@ public interface Agreement extends AutoCloseable {
          * @param logPosition the Raft log position after the batch
          * @throws NodeResyncRequiredException if the batch does not continue this node's journal
          */
-        void onBatch(Place batchId, DirectBuffer batch, int offset, int length, long logPosition);
+        void onBatch(BatchId batchId, DirectBuffer batch, int offset, int length, long logPosition);
 
         /** Whether {@link #onBatch} would wait for the disk. The caller then stays free to leave the cluster. */
         default boolean isSaturated() {

@@ -307,16 +307,15 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
     }
 
     @Override
-    public void onCommitted(Place committed) {
+    public void onCommitted(BatchId committed) {
         ReplicatingLeaderJournal journal = leaderJournal;
         if (journal != null) {
-            journal.confirm(committed.batchId());
+            journal.confirm(committed);
         }
     }
 
     @Override
-    public synchronized void onBatch(Place place, DirectBuffer batch, int offset, int length, long logPosition) {
-        BatchId newBatchId = place.batchId();
+    public synchronized void onBatch(BatchId newBatchId, DirectBuffer batch, int offset, int length, long logPosition) {
         if (!awaitOpenJournal()) {
             return;
         } else if (leaderJournal != null) {

@@ -187,7 +187,7 @@ final class ReplicatingLeaderJournal implements Journal {
         ProposedBatch proposal = new ProposedBatch(lastProposed, sealedPosition);
         proposed.add(proposal);
         unconfirmed.add(proposal);
-        consensus.propose(Place.of(batchId), content.bytes());
+        consensus.propose(batchId, content.bytes());
     }
 
     /** A leader chooses the cluster id if its journal has none. */

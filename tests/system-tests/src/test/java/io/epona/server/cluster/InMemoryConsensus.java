@@ -4,7 +4,6 @@ import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.BatchId;
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
-import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ReplicationBatchAssembler;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.buffer.NioBuffer;
@@ -312,7 +311,7 @@ public final class InMemoryConsensus {
                         if (assembler.accept(
                                 entry.batchId(), entry.part(), entry.isLast(), buffer, 0, entry.bytes().length)) {
                             DirectBuffer batch = assembler.take().join();
-                            member.onBatch(Place.of(entry.batchId()), batch, 0, batch.capacity(), next);
+                            member.onBatch(entry.batchId(), batch, 0, batch.capacity(), next);
                         }
                     }
                     if (snapshots.nextInt(SNAPSHOT_SPACING) == 0) {
@@ -334,10 +333,10 @@ public final class InMemoryConsensus {
         }
 
         @Override
-        public void propose(Place place, byte[] batch) {
+        public void propose(BatchId batchId, byte[] batch) {
             // A stopping leader leaves the cluster first, and its last duty cycles may still propose.
             if (!isClosed) {
-                InMemoryConsensus.this.propose(place.batchId(), batch);
+                InMemoryConsensus.this.propose(batchId, batch);
             }
         }
 
