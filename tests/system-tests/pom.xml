@@ -29,7 +29,7 @@
             <version>${project.version}</version>
             <scope>test</scope>
         </dependency>
-        <!-- For the client of the first release, which uses Netty under its original names. -->
+        <!-- For Qpid JMS, which uses Netty under its original names. -->
         <dependency>
             <groupId>io.netty</groupId>
             <artifactId>netty-handler</artifactId>
