@@ -83,6 +83,10 @@ final class BrokerCluster implements KillableBroker {
         return nodes.get(node);
     }
 
+    ClusterMember member(int node) {
+        return members.get(node);
+    }
+
     /** Where a node keeps its data. */
     Path directory(int node) {
         return launches.get(node).directory();

@@ -1,10 +1,13 @@
 package io.epona.demo;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.cluster.AeronAgreement;
+import io.epona.cluster.peer.NodeJoinState;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.cli.CliProcess;
@@ -16,7 +19,11 @@ import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.Queue;
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -46,6 +53,8 @@ class ClusterUpgradeSystemTest {
                 """);
         try (BrokerCluster cluster = new BrokerCluster(
                 EponaCli.class.getName(), directory, List.of("--config", settings.toString()), QuickJvm.options())) {
+            assertRefusesToJoinAnOldMember(cluster);
+
             long startNs = System.nanoTime();
             cluster.start(0);
             cluster.start(1);
@@ -66,6 +75,34 @@ class ClusterUpgradeSystemTest {
             String json = status(cluster.directory(leader), "--json").get(0);
             assertTrue(json.contains("\"effectsVersion\":" + EffectsSchemaVersions.SUPPORTED), json);
             assertEquals(4, json.split("\"supportedEffectsVersion\":" + EffectsSchemaVersions.SUPPORTED).length, json);
+        }
+    }
+
+    private static void assertRefusesToJoinAnOldMember(BrokerCluster cluster) throws Exception {
+        Thread responder;
+        try (ServerSocket old = new ServerSocket(cluster.member(2).port(), 0, InetAddress.getLoopbackAddress())) {
+            responder = Thread.ofPlatform().start(() -> respondAsTheOldBuild(old));
+            cluster.start(0);
+
+            IOException exit = assertThrows(IOException.class, () -> cluster.awaitServing(System.nanoTime()));
+
+            assertTrue(exit.getMessage().contains("stop all nodes first"), exit::getMessage);
+            assertFalse(cluster.node(0).isAlive());
+        }
+        responder.join(TIMEOUT_MS);
+    }
+
+    /** That build responds to every request that it does not know with its state. */
+    private static void respondAsTheOldBuild(ServerSocket old) {
+        String members = "2,localhost:7670,localhost:7671,localhost:7672,localhost:7673,localhost:7674";
+        while (!old.isClosed()) {
+            try (Socket caller = old.accept()) {
+                caller.getInputStream().readNBytes(Integer.BYTES + 2);
+                new NodeJoinState(2, members, NodeJoinState.Phase.FOLLOWS, 0, -1, 0, 0)
+                        .write(new DataOutputStream(caller.getOutputStream()));
+            } catch (IOException e) {
+                // The caller has hung up, or the port is closed.
+            }
         }
     }
 
