@@ -122,16 +122,16 @@ final class CommittedEventApplier {
         if (unfitLength > 0 || nextLength > 0 && member.isSaturated()) {
             return DISK_PAUSE_NS;
         }
-        RaftCommittedEventQueue.Event event = current.events().poll();
-        if (event instanceof RaftCommittedEventQueue.Batch batch) {
-            apply(current, batch);
-            hasApplied = true;
-        } else if (event instanceof RaftCommittedEventQueue.Term term) {
-            begin(current, term);
-        } else if (event instanceof RaftCommittedEventQueue.Snapshot snapshot) {
-            onSnapshot(current, snapshot.logPosition());
-        } else {
-            return awaitEvents(current);
+        switch (current.events().poll()) {
+            case RaftCommittedEventQueue.Batch batch -> {
+                apply(current, batch);
+                hasApplied = true;
+            }
+            case RaftCommittedEventQueue.Term term -> begin(current, term);
+            case RaftCommittedEventQueue.Snapshot(long logPosition) -> onSnapshot(current, logPosition);
+            case null -> {
+                return awaitEvents(current);
+            }
         }
         return 0;
     }

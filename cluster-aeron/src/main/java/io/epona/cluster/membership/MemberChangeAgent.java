@@ -199,15 +199,21 @@ public final class MemberChangeAgent implements AutoCloseable {
         Map<MemberEndpoints, ReplicationStatus> replication = peers.replication();
         participation.replication().ifPresent(own -> replication.put(settings.own(), own));
         MemberChangeRule.Step step = rule(current, views.get()).next(request, reports, replication);
-        waitReason = step instanceof MemberChangeRule.Wait wait ? wait.reason() : "";
-        if (step instanceof MemberChangeRule.Propose propose) {
-            participation.propose(propose.next());
-            handoverRoundsLeft = propose.next().stage() == Membership.Stage.HANDOVER ? HANDOVER_ROUNDS : 0;
-        } else if (step instanceof MemberChangeRule.StepDown) {
-            LOGGER.info("leader steps down, since it is to be replaced: node={}", settings.node());
-            participation.stepDown();
-        } else if (conditions.isDue(waitReason)) {
-            LOGGER.info("change of the members waits: {}", waitReason);
+        waitReason = step instanceof MemberChangeRule.Wait(String reason) ? reason : "";
+        switch (step) {
+            case MemberChangeRule.Propose(Membership next) -> {
+                participation.propose(next);
+                handoverRoundsLeft = next.stage() == Membership.Stage.HANDOVER ? HANDOVER_ROUNDS : 0;
+            }
+            case MemberChangeRule.StepDown() -> {
+                LOGGER.info("leader steps down, since it is to be replaced: node={}", settings.node());
+                participation.stepDown();
+            }
+            case MemberChangeRule.Wait(String reason) -> {
+                if (conditions.isDue(reason)) {
+                    LOGGER.info("change of the members waits: {}", reason);
+                }
+            }
         }
     }
 

@@ -107,12 +107,12 @@ public final class MemberListGuard {
         learnLaterList(others);
         while (directory.members().filter(known -> !known.admits(configured)).isPresent()) {
             readFiles();
-            MemberListRule.Step step = ask().next();
-            if (step instanceof MemberListRule.Write write) {
-                write(write.next());
-            } else if (step instanceof MemberListRule.Wait wait) {
-                logWait(wait.reason(), directory.members().orElseThrow().current());
-                return false;
+            switch (ask().next()) {
+                case MemberListRule.Write(RecordedMembers next) -> write(next);
+                case MemberListRule.Wait(String reason) -> {
+                    logWait(reason, directory.members().orElseThrow().current());
+                    return false;
+                }
             }
         }
         files = null;

@@ -63,20 +63,17 @@ final class AmqpSession {
 
     /** @throws AmqpException if the frame breaks the protocol */
     void onFrame(Frame frame) {
-        Object body = frame.body();
-        if (body instanceof Transfer transfer) {
-            onTransfer(transfer, frame);
-        } else if (body instanceof Disposition disposition) {
-            // As a sender, the client can only settle what the broker has already forgotten.
-            if (disposition.getRole() == Role.RECEIVER) {
-                outgoing.onDisposition(disposition);
+        switch (frame.body()) {
+            case Transfer transfer -> onTransfer(transfer, frame);
+            case Disposition disposition -> {
+                // As a sender, the client can only settle what the broker has already forgotten.
+                if (disposition.getRole() == Role.RECEIVER) {
+                    outgoing.onDisposition(disposition);
+                }
             }
-        } else if (body instanceof Flow flow) {
-            onFlow(flow);
-        } else if (body instanceof Attach attach) {
-            onAttach(attach, frame.bytes().length);
-        } else {
-            onDetach((Detach) body);
+            case Flow flow -> onFlow(flow);
+            case Attach attach -> onAttach(attach, frame.bytes().length);
+            default -> onDetach((Detach) frame.body());
         }
     }
 

@@ -76,16 +76,18 @@ final class SentDelivery implements AmqpTransaction.Delivery {
 
     /** Translates the client's outcome into a settlement for the core. */
     private Settlement settlement() {
-        if (outcome instanceof Accepted) {
-            return Settlement.ACKNOWLEDGE;
-        } else if (outcome instanceof Modified modified && modified.isUndeliverableHere()) {
-            // Qpid JMS reports a message that has expired in its prefetch buffer like this.
-            long nowMs = link.context().core().nowMs();
-            return expirationMs != 0 && expirationMs <= nowMs ? Settlement.EXPIRE : Settlement.DEAD_LETTER;
-        } else if (outcome instanceof Modified modified && modified.isDeliveryFailed()) {
-            return Settlement.REDELIVER;
-        }
-        return outcome instanceof Rejected ? Settlement.DEAD_LETTER : Settlement.RELEASE;
+        return switch (outcome) {
+            case Accepted _ -> Settlement.ACKNOWLEDGE;
+            case Modified modified
+            when modified.isUndeliverableHere() -> {
+                // Qpid JMS reports a message that has expired in its prefetch buffer like this.
+                long nowMs = link.context().core().nowMs();
+                yield expirationMs != 0 && expirationMs <= nowMs ? Settlement.EXPIRE : Settlement.DEAD_LETTER;
+            }
+            case Modified modified when modified.isDeliveryFailed() -> Settlement.REDELIVER;
+            case Rejected _ -> Settlement.DEAD_LETTER;
+            case null, default -> Settlement.RELEASE;
+        };
     }
 
     /** Does nothing unless the outcome is {@code accepted}. */

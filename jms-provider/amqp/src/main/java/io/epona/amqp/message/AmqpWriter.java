@@ -85,37 +85,21 @@ final class AmqpWriter {
 
     /** Writes a value of a JMS message, a UUID or an unsigned long. */
     void value(Object value) {
-        if (value == null) {
-            code(FormatCode.NULL);
-        } else if (value instanceof String text) {
-            sized(FormatCode.STRING8, text.getBytes(StandardCharsets.UTF_8));
-        } else if (value instanceof Number number) {
-            number(number);
-        } else if (value instanceof Boolean isTrue) {
-            code(isTrue ? FormatCode.TRUE : FormatCode.FALSE);
-        } else if (value instanceof Character character) {
-            code(FormatCode.CHAR).putInt(character);
-        } else if (value instanceof UUID id) {
-            code(FormatCode.UUID).putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
-        } else {
-            sized(FormatCode.BINARY8, (byte[]) value);
-        }
-    }
-
-    private void number(Number number) {
-        if (number instanceof Integer) {
-            code(FormatCode.INT).putInt(number.intValue());
-        } else if (number instanceof Byte) {
-            code(FormatCode.BYTE).put(number.byteValue());
-        } else if (number instanceof Short) {
-            code(FormatCode.SHORT).putShort(number.shortValue());
-        } else if (number instanceof Float) {
-            code(FormatCode.FLOAT).putFloat(number.floatValue());
-        } else if (number instanceof Double) {
-            code(FormatCode.DOUBLE).putDouble(number.doubleValue());
-        } else {
-            code(number instanceof UnsignedLong ? FormatCode.ULONG : FormatCode.LONG)
-                    .putLong(number.longValue());
+        switch (value) {
+            case null -> code(FormatCode.NULL);
+            case String text -> sized(FormatCode.STRING8, text.getBytes(StandardCharsets.UTF_8));
+            case Integer number -> code(FormatCode.INT).putInt(number);
+            case Byte number -> code(FormatCode.BYTE).put(number);
+            case Short number -> code(FormatCode.SHORT).putShort(number);
+            case Float number -> code(FormatCode.FLOAT).putFloat(number);
+            case Double number -> code(FormatCode.DOUBLE).putDouble(number);
+            case UnsignedLong number -> code(FormatCode.ULONG).putLong(number.longValue());
+            case Number number -> code(FormatCode.LONG).putLong(number.longValue());
+            case Boolean isTrue -> code(isTrue ? FormatCode.TRUE : FormatCode.FALSE);
+            case Character character -> code(FormatCode.CHAR).putInt(character);
+            case UUID id ->
+                code(FormatCode.UUID).putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
+            default -> sized(FormatCode.BINARY8, (byte[]) value);
         }
     }
 

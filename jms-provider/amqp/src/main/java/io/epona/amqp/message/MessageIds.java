@@ -26,14 +26,13 @@ final class MessageIds {
 
     /** As {@link #toMessageId}, but an application's own string stays as it is. */
     static String toCorrelationId(Object id) {
-        if (id instanceof String text) {
-            return typeOf(text).isEmpty() ? text : STRING_TYPE + text;
-        } else if (id instanceof UUID) {
-            return UUID_TYPE + id;
-        } else if (id instanceof UnsignedLong number) {
-            return ULONG_TYPE + Long.toUnsignedString(number.longValue());
-        }
-        return id instanceof byte[] bytes ? CorrelationIds.toHexadecimal(bytes) : null;
+        return switch (id) {
+            case String text -> typeOf(text).isEmpty() ? text : STRING_TYPE + text;
+            case UUID uuid -> UUID_TYPE + uuid;
+            case UnsignedLong number -> ULONG_TYPE + Long.toUnsignedString(number.longValue());
+            case byte[] bytes -> CorrelationIds.toHexadecimal(bytes);
+            case null, default -> null;
+        };
     }
 
     /** The inverse of both. */

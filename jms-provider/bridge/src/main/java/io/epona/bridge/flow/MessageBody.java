@@ -37,21 +37,20 @@ record MessageBody(Kind kind, Object value) {
     }
 
     static MessageBody of(Message message, Session session, Provider provider) throws JMSException {
-        if (message instanceof TextMessage text) {
-            return new MessageBody(Kind.TEXT, text.getText());
-        } else if (message instanceof BytesMessage bytes) {
-            return Boolean.TRUE.equals(message.getObjectProperty(NativeAmqpBody.FLAG_PROPERTY))
-                    ? NativeAmqpBody.decode(read(bytes), message)
-                    : new MessageBody(Kind.BYTES, read(bytes));
-        } else if (message instanceof MapMessage map) {
-            return new MessageBody(Kind.MAP, provider.entries(map));
-        } else if (message instanceof StreamMessage stream) {
-            return new MessageBody(Kind.STREAM, read(stream, provider));
-        } else if (message instanceof ObjectMessage object) {
-            return new MessageBody(Kind.OBJECT, provider.serializedObject(object));
-        }
-        byte[] untyped = provider.untypedBody(message, session);
-        return new MessageBody(untyped == null ? Kind.NONE : Kind.BYTES, untyped);
+        return switch (message) {
+            case TextMessage text -> new MessageBody(Kind.TEXT, text.getText());
+            case BytesMessage bytes
+            when Boolean.TRUE.equals(message.getObjectProperty(NativeAmqpBody.FLAG_PROPERTY)) ->
+                NativeAmqpBody.decode(read(bytes), message);
+            case BytesMessage bytes -> new MessageBody(Kind.BYTES, read(bytes));
+            case MapMessage map -> new MessageBody(Kind.MAP, provider.entries(map));
+            case StreamMessage stream -> new MessageBody(Kind.STREAM, read(stream, provider));
+            case ObjectMessage object -> new MessageBody(Kind.OBJECT, provider.serializedObject(object));
+            default -> {
+                byte[] untyped = provider.untypedBody(message, session);
+                yield new MessageBody(untyped == null ? Kind.NONE : Kind.BYTES, untyped);
+            }
+        };
     }
 
     private static byte[] read(BytesMessage message) throws JMSException {
@@ -85,24 +84,25 @@ record MessageBody(Kind kind, Object value) {
     }
 
     private static long sizeOf(Object value) {
-        if (value instanceof byte[] bytes) {
-            return bytes.length;
-        } else if (value instanceof String text) {
-            return text.length();
-        } else if (value instanceof Map<?, ?> map) {
-            return sizeOf(map.keySet()) + sizeOf(map.values());
-        }
-        return value instanceof Collection<?> values
-                ? values.stream().mapToLong(MessageBody::sizeOf).sum()
-                : value == null ? 0 : SCALAR_SIZE;
+        return switch (value) {
+            case null -> 0;
+            case byte[] bytes -> bytes.length;
+            case String text -> text.length();
+            case Map<?, ?> map -> sizeOf(map.keySet()) + sizeOf(map.values());
+            case Collection<?> values ->
+                values.stream().mapToLong(MessageBody::sizeOf).sum();
+            default -> SCALAR_SIZE;
+        };
     }
 
     /** The same in every process. */
     int contentHash() {
-        if (value instanceof Map<?, ?> map) {
-            return Arrays.deepHashCode(new TreeMap<>(map).values().toArray());
-        }
-        return Arrays.deepHashCode(value instanceof List<?> values ? values.toArray() : new Object[] {value});
+        return Arrays.deepHashCode(
+                switch (value) {
+                    case Map<?, ?> map -> new TreeMap<>(map).values().toArray();
+                    case List<?> values -> values.toArray();
+                    case null, default -> new Object[] {value};
+                });
     }
 
     /** A new message of this kind, without a body. */

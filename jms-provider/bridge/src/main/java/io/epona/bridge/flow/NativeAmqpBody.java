@@ -36,22 +36,29 @@ final class NativeAmqpBody {
         Object value = null;
         Kind binaryKind = Kind.BYTES;
         for (Object section : AmqpSections.decode(encoded)) {
-            if (section instanceof Data part) {
-                data.writeBytes(part.getValue() == null ? new byte[0] : part.getValue());
-                value = data;
-            } else if (section instanceof AmqpSequence<?> part) {
-                sequence = sequence == null ? new ArrayList<>() : sequence;
-                sequence.addAll(part.getValue());
-                value = sequence;
-            } else if (section instanceof AmqpValue<?> whole) {
-                value = whole.getValue();
-            } else if (section instanceof Properties properties) {
-                requireCopied(stored, "JMS_AMQP_PROPERTIES", true);
-                binaryKind = OBJECT_TYPE.equals(properties.getContentType()) ? Kind.OBJECT : Kind.BYTES;
-            } else if (section instanceof ApplicationProperties properties && properties.getValue() != null) {
-                for (Map.Entry<String, Object> property : properties.getValue().entrySet()) {
-                    requireCopied(stored, property.getKey(), property.getValue());
+            switch (section) {
+                case Data part -> {
+                    data.writeBytes(part.getValue() == null ? new byte[0] : part.getValue());
+                    value = data;
                 }
+                case AmqpSequence<?> part -> {
+                    sequence = sequence == null ? new ArrayList<>() : sequence;
+                    sequence.addAll(part.getValue());
+                    value = sequence;
+                }
+                case AmqpValue<?> whole -> value = whole.getValue();
+                case Properties properties -> {
+                    requireCopied(stored, "JMS_AMQP_PROPERTIES", true);
+                    binaryKind = OBJECT_TYPE.equals(properties.getContentType()) ? Kind.OBJECT : Kind.BYTES;
+                }
+                case ApplicationProperties properties
+                when properties.getValue() != null -> {
+                    for (Map.Entry<String, Object> property :
+                            properties.getValue().entrySet()) {
+                        requireCopied(stored, property.getKey(), property.getValue());
+                    }
+                }
+                case null, default -> {}
             }
         }
         return bodyOf(value == data ? data.toByteArray() : AmqpSections.plain(value), binaryKind);
@@ -67,19 +74,21 @@ final class NativeAmqpBody {
 
     /** The target rejects the entries and values that JMS does not allow. */
     private static MessageBody bodyOf(Object value, Kind binaryKind) throws MessageFormatException {
-        if (value == null || value instanceof String) {
-            return new MessageBody(value == null ? Kind.NONE : Kind.TEXT, value);
-        } else if (value instanceof byte[]) {
-            return new MessageBody(binaryKind, value);
-        } else if (value instanceof List<?> values) {
-            return new MessageBody(
-                    Kind.STREAM, values.stream().map(AmqpSections::plain).toList());
-        } else if (value instanceof Map<?, ?> entries) {
-            Map<Object, Object> map = new LinkedHashMap<>();
-            entries.forEach((key, each) -> map.put(key, AmqpSections.plain(each)));
-            return new MessageBody(Kind.MAP, map);
-        }
-        throw new MessageFormatException(
-                "AMQP body has no JMS form: class=" + value.getClass().getSimpleName());
+        return switch (value) {
+            case null -> new MessageBody(Kind.NONE, null);
+            case String text -> new MessageBody(Kind.TEXT, text);
+            case byte[] bytes -> new MessageBody(binaryKind, bytes);
+            case List<?> values ->
+                new MessageBody(
+                        Kind.STREAM, values.stream().map(AmqpSections::plain).toList());
+            case Map<?, ?> entries -> {
+                Map<Object, Object> map = new LinkedHashMap<>();
+                entries.forEach((key, each) -> map.put(key, AmqpSections.plain(each)));
+                yield new MessageBody(Kind.MAP, map);
+            }
+            default ->
+                throw new MessageFormatException(
+                        "AMQP body has no JMS form: class=" + value.getClass().getSimpleName());
+        };
     }
 }

@@ -45,13 +45,11 @@ public final class BrokerDefinitions {
 
     /** @return the definition that it replaces, or null */
     public BrokerDefinition put(BrokerDefinition definition) {
-        if (definition instanceof DestinationDefinition destination) {
-            return destinations.put(destination.uri(), destination);
-        } else if (definition instanceof DurableSubscriptionDefinition subscription) {
-            return subscriptions.put(subscription.key(), subscription);
-        }
-        ScheduleDefinition schedule = (ScheduleDefinition) definition;
-        return schedules.put(schedule.name(), schedule);
+        return switch (definition) {
+            case DestinationDefinition destination -> destinations.put(destination.uri(), destination);
+            case DurableSubscriptionDefinition subscription -> subscriptions.put(subscription.key(), subscription);
+            case ScheduleDefinition schedule -> schedules.put(schedule.name(), schedule);
+        };
     }
 
     /**

@@ -239,16 +239,15 @@ public final class ClientSocketHandler {
     }
 
     private void handleHalfOpen(HandshakeDecoder.HandshakeFrame frame) {
-        if (frame instanceof HandshakeDecoder.Hello hello) {
-            onHello(hello);
-        } else if (frame instanceof HandshakeDecoder.Authenticate authenticate) {
-            authenticator.onAuthenticate(authenticate.clientFirst());
-        } else if (frame instanceof HandshakeDecoder.Proof proof) {
-            authenticator.onProof(proof.clientFinal());
-        } else if (frame instanceof HandshakeDecoder.QueryLeadership) {
-            frames.leadership(socket, acceptor.leadership());
-            socket.close();
-            onClosed();
+        switch (frame) {
+            case HandshakeDecoder.Hello hello -> onHello(hello);
+            case HandshakeDecoder.Authenticate(String clientFirst) -> authenticator.onAuthenticate(clientFirst);
+            case HandshakeDecoder.Proof(String clientFinal) -> authenticator.onProof(clientFinal);
+            case HandshakeDecoder.QueryLeadership() -> {
+                frames.leadership(socket, acceptor.leadership());
+                socket.close();
+                onClosed();
+            }
         }
     }
 

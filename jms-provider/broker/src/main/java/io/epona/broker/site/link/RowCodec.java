@@ -27,12 +27,11 @@ final class RowCodec {
 
     private static BlockWriter encodeColumn(Map.Entry<String, Object> column) {
         BlockWriter block = new BlockWriter().text(column.getKey());
-        if (column.getValue() instanceof Number number) {
-            return block.constant(ValueType.NUMBER).number(number.longValue());
-        } else if (column.getValue() instanceof Boolean flag) {
-            return block.constant(ValueType.FLAG).flag(flag);
-        }
-        return block.constant(ValueType.TEXT).text((String) column.getValue());
+        return switch (column.getValue()) {
+            case Number number -> block.constant(ValueType.NUMBER).number(number.longValue());
+            case Boolean flag -> block.constant(ValueType.FLAG).flag(flag);
+            case null, default -> block.constant(ValueType.TEXT).text((String) column.getValue());
+        };
     }
 
     static <R extends Row> List<R> decode(BlockReader rows, ReportType<R> type) throws ProtocolException {
