@@ -368,7 +368,7 @@ public final class AeronAgreement implements Agreement {
                         .collect(Collectors.toMap(
                                 NodeStatusReport::node,
                                 report -> report.health().sendErrors(),
-                                (first, second) -> first))));
+                                (first, _) -> first))));
     }
 
     /** The system's clocks and threads, and the broker's configuration. */

@@ -30,7 +30,7 @@ public record NodeInspection(
         Path directory, long clusterId, BatchId committed, List<BatchRange> raftLog, List<String> problems) {
     /** The journal's last batch after a conversion. */
     public BatchId last() {
-        return raftLog.isEmpty() ? committed : raftLog.get(raftLog.size() - 1).last();
+        return raftLog.isEmpty() ? committed : raftLog.getLast().last();
     }
 
     /**
@@ -69,7 +69,7 @@ public record NodeInspection(
         }
         try (Stream<Path> files = Files.list(data.resolve("journal"))) {
             return files.findAny().isEmpty();
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return true;
         }
     }
@@ -78,7 +78,7 @@ public record NodeInspection(
     public static int memberCount(Path data) {
         try {
             return RunningMembers.members(data.resolve("cluster")).size();
-        } catch (IOException e) {
+        } catch (IOException _) {
             // Damage there must not keep the batches from being inspected.
             return 0;
         }

@@ -67,7 +67,7 @@ class ClusterBootstrapTest {
         new Thread(load, "load").start();
         try {
             cluster.start(1, 2);
-            seed(line -> {});
+            seed(_ -> {});
             Path copied =
                     Files.createLink(directory.resolve("copied"), bootstrapOf(1).resolve("files/" + FIRST_SEGMENT));
             cluster.stop(1);
@@ -181,7 +181,7 @@ class ClusterBootstrapTest {
                 }));
 
         spot.flipBit();
-        seed(line -> {});
+        seed(_ -> {});
         cluster.send("after");
         assertTrue(cluster.browse().contains("after"));
     }
@@ -231,7 +231,7 @@ class ClusterBootstrapTest {
         return assertThrows(
                         IOException.class,
                         () -> new AeronAgreement(cluster.settings(node))
-                                .seed(cluster.data(node).resolve("journal"), line -> {}))
+                                .seed(cluster.data(node).resolve("journal"), _ -> {}))
                 .getMessage();
     }
 }

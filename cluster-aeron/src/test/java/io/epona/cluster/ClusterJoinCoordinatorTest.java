@@ -191,7 +191,7 @@ class ClusterJoinCoordinatorTest {
         try {
             admit(0, Integer.MAX_VALUE, crashing);
             return false;
-        } catch (CancellationException crash) {
+        } catch (CancellationException _) {
             return true;
         }
     }
@@ -310,7 +310,7 @@ class ClusterJoinCoordinatorTest {
 
         assertWaits();
 
-        List<NodeStatusReport> reports = pollers.get(0).poll(NodeStatusReport.Query.NONE);
+        List<NodeStatusReport> reports = pollers.getFirst().poll(NodeStatusReport.Query.NONE);
         assertEquals(List.of(2), reports.stream().map(NodeStatusReport::node).toList());
     }
 

@@ -33,15 +33,15 @@ class GrownSiteTest {
     @Test
     void shouldGrowAFormerStandbyAndSwitchBackFromTheCluster(@TempDir Path directory) throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory);
-                BrokerNode first = BrokerNode.start(cluster.broker(4).siteLink(otherPort, grown), serving -> {})) {
+                BrokerNode first = BrokerNode.start(cluster.broker(4).siteLink(otherPort, grown), _ -> {})) {
             configure(cluster, 0);
-            try (BrokerNode single = BrokerNode.start(cluster.broker(0), serving -> {})) {
+            try (BrokerNode single = BrokerNode.start(cluster.broker(0), _ -> {})) {
                 switchOver(cluster, grown);
                 cluster.send("single");
                 cluster.sendBulk(6, true);
                 start(cluster, 1);
                 start(cluster, 2);
-                new AeronAgreement(cluster.settings(0)).seed(cluster.data(0).resolve("journal"), line -> {});
+                new AeronAgreement(cluster.settings(0)).seed(cluster.data(0).resolve("journal"), _ -> {});
                 assertTrue(single.serving().isPresent());
             }
             start(cluster, 0);

@@ -45,7 +45,7 @@ final class LocalCluster implements AutoCloseable {
     private final Path directory;
     private final List<ClusterMember> addresses = LoopbackMembers.create(MAX_NODES);
     private final int[] ports =
-            IntStream.range(0, MAX_NODES).map(node -> Ports.next()).toArray();
+            IntStream.range(0, MAX_NODES).map(_ -> Ports.next()).toArray();
     private final BrokerNode[] nodes = new BrokerNode[MAX_NODES];
     private final AeronAgreement[] agreements = new AeronAgreement[MAX_NODES];
     private final AtomicLongArray clocksAheadMs = new AtomicLongArray(MAX_NODES);
@@ -83,7 +83,7 @@ final class LocalCluster implements AutoCloseable {
 
     /** Gives a member other ports, for the nodes that start from now on. */
     void moveMember(int node) {
-        addresses.set(node, LoopbackMembers.create(1).get(0));
+        addresses.set(node, LoopbackMembers.create(1).getFirst());
     }
 
     /**
@@ -98,7 +98,7 @@ final class LocalCluster implements AutoCloseable {
                 former.logLength(),
                 former.heartbeatTimeoutMs()));
         BrokerNode machine =
-                BrokerNode.start(EponaBroker.builder().dataDirectory(data).port(0), agreement, serving -> {});
+                BrokerNode.start(EponaBroker.builder().dataDirectory(data).port(0), agreement, _ -> {});
         try (machine) {
             await(() -> agreement.view().orElseThrow().self().term() >= 0, "it has read its log");
             return agreement.view().orElseThrow().self().role();
@@ -140,7 +140,7 @@ final class LocalCluster implements AutoCloseable {
                     settings(node),
                     () -> settingHashes(usersHashes.get(node)),
                     () -> SystemEpochClock.INSTANCE.time() + clocksAheadMs.get(node));
-            nodes[node] = BrokerNode.start(broker(node), agreements[node], serving -> {});
+            nodes[node] = BrokerNode.start(broker(node), agreements[node], _ -> {});
         }
     }
 

@@ -26,7 +26,7 @@ class NodeFileModesTest {
             }
             // A killed node of an earlier build leaves its shared memory open.
             Files.setPosixFilePermissions(
-                    Files.createDirectories(memories.get(0)), PosixFilePermissions.fromString("rwxr-xr-x"));
+                    Files.createDirectories(memories.getFirst()), PosixFilePermissions.fromString("rwxr-xr-x"));
             cluster.start(0, 1, 2);
             cluster.send("secret");
             int follower = (cluster.awaitHealthy() + 1) % 3;

@@ -47,7 +47,7 @@ class NodeInspectionTest {
     }
 
     private NodeInspection inspect(int node) throws IOException {
-        return NodeInspection.readAll(cluster.data(node)).get(0);
+        return NodeInspection.readAll(cluster.data(node)).getFirst();
     }
 
     private static void replace(Path target, Path source) throws IOException {

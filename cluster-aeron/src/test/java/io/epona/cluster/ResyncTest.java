@@ -114,7 +114,7 @@ class ResyncTest {
     private boolean isBrowsed(List<String> expected) {
         try {
             return cluster.browse().equals(expected);
-        } catch (JMSException | JMSRuntimeException e) {
+        } catch (JMSException | JMSRuntimeException _) {
             return false;
         }
     }
@@ -242,7 +242,7 @@ class ResyncTest {
     private void awaitJournal(int node) {
         cluster.await(
                 () -> assertDoesNotThrow(() -> NodeInspection.readAll(cluster.data(node)))
-                        .get(0)
+                        .getFirst()
                         .raftLog()
                         .isEmpty(),
                 "journal");

@@ -20,7 +20,7 @@ class UntrustedNetworkTest {
         BrokerBuilder builder =
                 EponaBroker.builder().dataDirectory(data).port(0).users(Files.createFile(directory.resolve("users")));
 
-        try (BrokerNode node = BrokerNode.start(builder, new AeronAgreement(settings), broker -> {})) {
+        try (BrokerNode node = BrokerNode.start(builder, new AeronAgreement(settings), _ -> {})) {
             String refusal = node.failure().orElseThrow().getMessage();
 
             assertTrue(refusal.contains("cluster.tls.certificate"), refusal);

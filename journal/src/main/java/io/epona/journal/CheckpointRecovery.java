@@ -32,7 +32,7 @@ final class CheckpointRecovery {
     }
 
     private SegmentHeader oldest() {
-        return segments.get(0);
+        return segments.getFirst();
     }
 
     /**
@@ -79,7 +79,7 @@ final class CheckpointRecovery {
     }
 
     private JournalRecoveryScan readAll() throws IOException, JournalCorruptException {
-        long end = segments.get(segments.size() - 1).nextBasePosition();
+        long end = segments.getLast().nextBasePosition();
         RecoveryProgressLogger progress = new RecoveryProgressLogger(directory, oldest().basePosition(), end);
         JournalRecoveryScan scan = new JournalRecoveryScan(directory, segments, new RecoveredRecordHandler() {
             @Override
@@ -135,7 +135,7 @@ final class CheckpointRecovery {
             return false;
         }
         if (header.startPosition() > header.endPosition()
-                || header.endPosition() > segments.get(segments.size() - 1).nextBasePosition()) {
+                || header.endPosition() > segments.getLast().nextBasePosition()) {
             reject("log ends before the checkpoint: endPosition=" + header.endPosition());
             return false;
         }
@@ -150,7 +150,7 @@ final class CheckpointRecovery {
     private JournalRecoveryScan runFrom(CheckpointFile file) throws IOException, JournalCorruptException {
         long start = file.header().startPosition();
         long end = file.header().endPosition();
-        if (!new JournalRecoveryScan(directory, segments, view -> {}).reaches(indexOf(start), start, end)) {
+        if (!new JournalRecoveryScan(directory, segments, _ -> {}).reaches(indexOf(start), start, end)) {
             reject("log ends before the checkpoint: endPosition=" + end);
             return null;
         }

@@ -73,7 +73,7 @@ final class JournalRecovery {
             backup.rename(CheckpointFormat.FILE);
         }
         List<SpareSegmentPool.Spare> spares = SpareSegmentPool.find(
-                directory, config.segmentLength(), segments.get(0).journalId());
+                directory, config.segmentLength(), segments.getFirst().journalId());
         clearFiles(listing, hasNextRecords, spares);
         return truncateAndSync(segments, scan, checkpoint.syncedPosition(), spares);
     }
@@ -245,7 +245,7 @@ final class JournalRecovery {
                     offset,
                     length,
                     copy);
-        } catch (OutOfSpaceException e) {
+        } catch (OutOfSpaceException _) {
             // Start without saving the torn tail: it was never confirmed, and only a running broker can be drained to
             // free the disk.
             LOGGER.warn(

@@ -32,7 +32,7 @@ final class JournalRecoveryScan {
     private long highestSynced = JournalRecordScanner.TailScanResult.NO_CLAIM;
 
     JournalRecoveryScan(StorageDirectory directory, List<SegmentHeader> segments, RecoveredRecordHandler onRecord) {
-        this(directory, segments, onRecord, batch -> {});
+        this(directory, segments, onRecord, _ -> {});
     }
 
     /** @param onBatch receives the internal batch records, in order with the others */
@@ -49,7 +49,7 @@ final class JournalRecoveryScan {
     }
 
     private long journalId() {
-        return segments.get(0).journalId();
+        return segments.getFirst().journalId();
     }
 
     /** Index of the segment in which the log ends. */
@@ -91,7 +91,7 @@ final class JournalRecoveryScan {
     }
 
     void run() throws IOException, JournalCorruptException {
-        run(0, segments.get(0).firstRecordPosition());
+        run(0, segments.getFirst().firstRecordPosition());
     }
 
     /** Starts in the middle of the log, at the first record of a group. */

@@ -63,13 +63,13 @@ final class JournalSegmentListing {
         List<SegmentHeader> segments = new ArrayList<>();
         for (String name : names) {
             byte[] bytes = readHeader(name);
-            SegmentHeader previous = segments.isEmpty() ? null : segments.get(segments.size() - 1);
+            SegmentHeader previous = segments.isEmpty() ? null : segments.getLast();
             if (next != null) {
                 throw corrupt("segment that had not begun is followed by another: next=" + name, next.fileName());
             }
             if (SegmentHeader.isIntact(bytes)) {
                 add(check(name, bytes, previous), segments);
-            } else if (name.equals(names.get(names.size() - 1)) && !holdsRecords(name, previous)) {
+            } else if (name.equals(names.getLast()) && !holdsRecords(name, previous)) {
                 headlessFile = name;
             } else {
                 throw corrupt("segment header is damaged", name);

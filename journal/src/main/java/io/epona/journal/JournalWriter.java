@@ -231,7 +231,7 @@ final class JournalWriter implements Runnable {
         while (thread.isAlive()) {
             try {
                 thread.join();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 // Keep waiting: releasing the files while the thread still writes them is worse than closing late.
                 wasInterrupted = true;
             }
@@ -407,7 +407,7 @@ final class JournalWriter implements Runnable {
             maintenance.onSynced(target, target);
         } else if (isDelegated) {
             delegatedSync = maintenance.syncInBackground(file, target);
-            delegatedSync.whenComplete((result, cause) -> wake());
+            delegatedSync.whenComplete((_, _) -> wake());
         }
         long nowNs = threading.nanoTime();
         durableNs = nowNs;

@@ -101,7 +101,7 @@ public final class ReadOnlyJournalInspector {
             return new JournalCheckpoint(file.length(), -1, -1, 0, false, file.defect());
         }
         String defect = file.defect();
-        if (defect == null && header.journalId() != segments.get(0).journalId()) {
+        if (defect == null && header.journalId() != segments.getFirst().journalId()) {
             defect = "belongs to another journal";
         }
         return new JournalCheckpoint(
@@ -109,7 +109,7 @@ public final class ReadOnlyJournalInspector {
                 header.startPosition(),
                 header.endPosition(),
                 header.createdMs(),
-                header.startPosition() < segments.get(0).firstRecordPosition(),
+                header.startPosition() < segments.getFirst().firstRecordPosition(),
                 defect == null ? "" : defect);
     }
 
@@ -192,17 +192,17 @@ public final class ReadOnlyJournalInspector {
 
     /** @return the position at which to resume after segments were dropped during the read */
     private long listAgain(IOException cause) throws IOException {
-        long oldest = segments.get(0).basePosition();
+        long oldest = segments.getFirst().basePosition();
         try {
             list(false);
         } catch (JournalOpenException e) {
             cause.addSuppressed(e);
             throw cause;
         }
-        if (segments.get(0).basePosition() == oldest) {
+        if (segments.getFirst().basePosition() == oldest) {
             throw cause;
         }
-        return Math.max(nextPosition, segments.get(0).firstRecordPosition());
+        return Math.max(nextPosition, segments.getFirst().firstRecordPosition());
     }
 
     private void onRecord(JournalRecordView record, JournalVisitor visitor) {

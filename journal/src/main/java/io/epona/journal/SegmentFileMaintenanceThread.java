@@ -111,7 +111,7 @@ final class SegmentFileMaintenanceThread {
         fsyncs = new BackgroundSegmentFsyncs(directory, load, threading, this::poll);
         pool = new SpareSegmentPool(journal.spares(), journal.newest().nextBasePosition());
         int length = config.segmentLength();
-        long start = journal.segments().get(0).basePosition();
+        long start = journal.segments().getFirst().basePosition();
         recycler = new JournalSegmentRecycler(
                 directory, limiter, length, config.spareSegments(), pool, start, this::requestSync, jobs, threading);
         classifier = new WriteFailureClassifier(directory, threading::nanoTime);
@@ -181,7 +181,7 @@ final class SegmentFileMaintenanceThread {
     long usableSpace() {
         try {
             return directory.usableSpace();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return 0;
         }
     }
@@ -533,7 +533,7 @@ final class SegmentFileMaintenanceThread {
         while (thread.isAlive()) {
             try {
                 thread.join();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 // Keep waiting: another owner may use the files as soon as this returns.
                 wasInterrupted = true;
             }

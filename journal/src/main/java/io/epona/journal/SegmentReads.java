@@ -54,7 +54,7 @@ final class SegmentReads implements JournalReads {
         this.cacheLength = cacheLength;
         this.durablePosition = durablePosition;
         this.nanoTime = nanoTime;
-        executors = owner -> new ReaderThreads(limiter);
+        executors = _ -> new ReaderThreads(limiter);
         header.wrap(headerBytes.duplicate());
     }
 
@@ -125,7 +125,7 @@ final class SegmentReads implements JournalReads {
     private boolean copyHeader(long position) {
         try {
             return cache.copy(position, HEADER_LENGTH, headerBytes);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

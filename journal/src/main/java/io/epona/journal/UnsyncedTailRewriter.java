@@ -47,7 +47,7 @@ final class UnsyncedTailRewriter {
                     isLast ? endPosition : segments.get(index + 1).previousEnd());
         }
         // The kernel may have evicted an unwritten page since recovery read it. Only now does the cache match the disk.
-        if (!new JournalRecoveryScan(directory, segments, record -> {}).reaches(first, syncedPosition, endPosition)) {
+        if (!new JournalRecoveryScan(directory, segments, _ -> {}).reaches(first, syncedPosition, endPosition)) {
             throw new IOException("unsynced records were lost while they were recovered; start again: syncedPosition="
                     + syncedPosition + " endPosition=" + endPosition);
         }

@@ -47,7 +47,7 @@ public class AppendJmh {
         directory = Files.createTempDirectory(Path.of("").toAbsolutePath(), "append-jmh");
         JournalConfig config =
                 JournalConfig.builder(directory).level(DurabilityLevel.OS).build();
-        journal = SegmentJournal.open(config, view -> {}, new DurabilityListener() {
+        journal = SegmentJournal.open(config, _ -> {}, new DurabilityListener() {
             @Override
             public void onDurable(long position) {
                 // The appending thread polls instead.

@@ -36,7 +36,7 @@ class BackgroundFailureTest implements DurabilityListener {
     private final IOException error = new IOException("Input/output error");
 
     /** Selects the calls that fail, by their method's name and their arguments. */
-    private Predicate<String> isFailing = call -> false;
+    private Predicate<String> isFailing = _ -> false;
 
     private long nowNs;
     private SegmentJournal journal;
@@ -53,7 +53,7 @@ class BackgroundFailureTest implements DurabilityListener {
 
     private void open() throws JournalOpenException {
         StorageDirectory directory = (StorageDirectory) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {StorageDirectory.class}, (proxy, method, arguments) -> {
+                getClass().getClassLoader(), new Class<?>[] {StorageDirectory.class}, (_, method, arguments) -> {
                     if (isFailing.test(method.getName() + (arguments == null ? "" : " " + arguments[0]))) {
                         throw error;
                     }
@@ -65,7 +65,7 @@ class BackgroundFailureTest implements DurabilityListener {
                 });
         JournalConfig config = TestJournal.config().spareSegments(1).build();
         journal = SegmentJournal.open(
-                config, directory, () -> {}, view -> {}, this, new JournalThreading(false, () -> nowNs));
+                config, directory, () -> {}, _ -> {}, this, new JournalThreading(false, () -> nowNs));
     }
 
     @AfterEach
@@ -96,7 +96,7 @@ class BackgroundFailureTest implements DurabilityListener {
         String failures = journal.jobs().failures();
         assertTrue(failures.contains(job + " (Input/output error)"), failures);
 
-        isFailing = call -> false;
+        isFailing = _ -> false;
         runFor(JobRetry.MAX_PAUSE_MS);
 
         assertEquals("", journal.jobs().failures());
@@ -167,7 +167,7 @@ class BackgroundFailureTest implements DurabilityListener {
         checkpoint(0);
         assertEquals("checkpoint (Input/output error)", journal.jobs().failures());
 
-        isFailing = call -> false;
+        isFailing = _ -> false;
 
         assertNull(checkpoint(0).failure());
         assertEquals("", journal.jobs().failures());

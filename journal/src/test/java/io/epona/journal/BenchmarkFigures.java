@@ -12,7 +12,7 @@ final class BenchmarkFigures {
     private final Map<String, List<Double>> figures = new LinkedHashMap<>();
 
     void add(String name, double value) {
-        figures.computeIfAbsent(name, key -> new ArrayList<>()).add(value);
+        figures.computeIfAbsent(name, _ -> new ArrayList<>()).add(value);
     }
 
     double median(String name) {

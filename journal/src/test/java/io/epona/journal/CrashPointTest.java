@@ -52,10 +52,10 @@ class CrashPointTest {
             }
         }
         journal.close();
-        disk.beforeEachChange(change -> {});
+        disk.beforeEachChange(_ -> {});
         crash(Long.MAX_VALUE);
 
-        assertTrue(failures.isEmpty(), () -> failures.size() + " of " + crashCount + ": " + failures.get(0));
+        assertTrue(failures.isEmpty(), () -> failures.size() + " of " + crashCount + ": " + failures.getFirst());
         assertTrue(crashCount > 500 && totals.checkpointsRead > 50, crashCount + " " + totals);
     }
 

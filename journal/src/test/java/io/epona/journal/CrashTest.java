@@ -92,7 +92,7 @@ class CrashTest {
         assertTrue(
                 recovered.size() >= durable.size(), "lost: durable=" + durable.size() + " found=" + recovered.size());
         if (!recovered.isEmpty()) {
-            ExpectedRecord last = recovered.get(recovered.size() - 1);
+            ExpectedRecord last = recovered.getLast();
             long end = last.position()
                     + JournalRecordFormat.recordLength(last.body().capacity());
             assertTrue(groupEnds.contains(end), "part of a group: end=" + end);

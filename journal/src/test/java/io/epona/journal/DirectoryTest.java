@@ -60,7 +60,7 @@ class DirectoryTest {
             journal.flushAndAwait();
 
             Thread.currentThread().interrupt();
-            journal.read(journal.appended.get(0).position());
+            journal.read(journal.appended.getFirst().position());
 
             assertTrue(Thread.interrupted());
             journal.assertReadsAll();
@@ -131,7 +131,7 @@ class DirectoryTest {
         OtherProcess(Path directory) throws Exception {
             process = ChildProcess.start(new ProcessBuilder(
                     Jdk.javaCommand(List.of(), Holder.class.getName(), List.of(directory.toString()))));
-            firstLine = process.out().awaitLine(line -> true, 60_000).orElse("nothing");
+            firstLine = process.out().awaitLine(_ -> true, 60_000).orElse("nothing");
         }
 
         String firstLine() {

@@ -96,7 +96,7 @@ class FailedWriteBackTest {
         List<ExpectedRecord> written = failFsync(SegmentHeader.fileName(base));
         Random random = new Random(Seeds.any());
         List<SimulatedDisk> images = new ArrayList<>();
-        disk.beforeEachChange(change -> {
+        disk.beforeEachChange(_ -> {
             for (int i = 0; i < 20; i++) {
                 images.add(disk.afterCrash(SimulatedDisk.Crash.any(random)));
             }
@@ -154,13 +154,13 @@ class FailedWriteBackTest {
         SimulatedDisk after = new SimulatedDisk();
         after.put(FIRST, torn);
         // The first fsync that has zeros to write fails.
-        after.beforeEachChange(change -> {
+        after.beforeEachChange(_ -> {
             if (after.content(FIRST)[end + 1_000] == 0) {
                 after.failForcesOf(FIRST, error);
             }
         });
         assertThrows(IOException.class, () -> TestJournal.recover(after));
-        after.beforeEachChange(change -> {});
+        after.beforeEachChange(_ -> {});
         after.forgetFailures();
 
         assertEquals(test.appended.subList(0, 1), TestJournal.recover(after));
@@ -194,7 +194,7 @@ class FailedWriteBackTest {
     @Test
     void shouldNameASegmentInAnErrorByItsPresentName(@TempDir Path directory) throws Exception {
         JournalConfig config = TestJournal.config().build();
-        RecoveredJournal created = new JournalRecovery(new FileSystemDirectory(directory), config, record -> {}).run();
+        RecoveredJournal created = new JournalRecovery(new FileSystemDirectory(directory), config, _ -> {}).run();
 
         try (DiskFile file = created.file()) {
             IOException e = assertThrows(IOException.class, () -> file.write(Long.MAX_VALUE, ByteBuffer.allocate(1)));

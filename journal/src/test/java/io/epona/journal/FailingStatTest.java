@@ -67,7 +67,7 @@ class FailingStatTest {
         List<ExpectedRecord> confirmed = fill(TestJournal.open(disk));
         AtomicInteger remaining = new AtomicInteger();
         StorageDirectory failingDisk = (StorageDirectory) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {StorageDirectory.class}, (proxy, method, arguments) -> {
+                getClass().getClassLoader(), new Class<?>[] {StorageDirectory.class}, (_, method, arguments) -> {
                     if (method.getName().equals("list") && remaining.decrementAndGet() == 0) {
                         throw new IOException("Input/output error");
                     }

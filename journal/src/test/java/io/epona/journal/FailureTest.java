@@ -68,7 +68,7 @@ class FailureTest {
         await(() -> isSyncedHere(journal), "a sync on the owner's thread");
         disk.failNextForce(error);
         journal.appendGroup(100);
-        ExpectedRecord last = journal.appended.get(journal.appended.size() - 1);
+        ExpectedRecord last = journal.appended.getLast();
 
         assertFalse(journal.journal().flushInline(DurabilityLevel.FSYNC));
 
@@ -115,7 +115,7 @@ class FailureTest {
                 journal.appendGroup(10_000);
                 journal.flushAndAwait();
             }
-            long position = journal.appended.get(0).position();
+            long position = journal.appended.getFirst().position();
             disk.failReadsOf(SegmentHeader.fileName(0), error);
             JournalFailedException e = assertThrows(JournalFailedException.class, () -> journal.read(position));
             assertSame(error, e.getCause());
@@ -134,7 +134,7 @@ class FailureTest {
     @Test
     void shouldNotTakeAFailedReadForDamageWhenVerifyingASegment() throws Exception {
         try (TestJournal journal = openWithOneDurableGroup()) {
-            long position = journal.appended.get(0).position();
+            long position = journal.appended.getFirst().position();
             disk.failReadsOf(SegmentHeader.fileName(0), error);
             assertSame(error, assertThrows(IOException.class, journal.journal().records(position)::verify));
 
@@ -222,7 +222,7 @@ class FailureTest {
             }
         };
         SegmentJournal journal = SegmentJournal.open(
-                TestJournal.config().build(), disk, () -> {}, view -> {}, listener, JournalThreading.THREADED);
+                TestJournal.config().build(), disk, () -> {}, _ -> {}, listener, JournalThreading.THREADED);
         journal.claim(1, 0, 0);
         journal.commit(true);
         journal.flush(DurabilityLevel.FSYNC);

@@ -62,7 +62,7 @@ class FullDiskTest {
     void shouldHaveRoomAsSoonAsSpaceIsFreed() throws Exception {
         // The clock stands still, so work that waits for a quiet disk never runs.
         SimulatedStore store = new SimulatedStore(TestJournal.config().build(), () -> 0, () -> {});
-        SegmentJournal journal = store.open(view -> {}, new TestJournal());
+        SegmentJournal journal = store.open(_ -> {}, new TestJournal());
         settle(store);
         store.setFull(true);
         for (int i = 0; i < 2; i++) {

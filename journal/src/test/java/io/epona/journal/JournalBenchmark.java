@@ -245,7 +245,7 @@ public final class JournalBenchmark {
     }
 
     private SegmentJournal open(DurabilityLevel level, int spareSegments, Runnable onDurable) throws Exception {
-        return open(level, spareSegments, onDurable, view -> {});
+        return open(level, spareSegments, onDurable, _ -> {});
     }
 
     private SegmentJournal open(

@@ -40,7 +40,7 @@ class JournalReadsTest {
     void open() throws JournalOpenException {
         test = TestJournal.open(disk);
         reads = test.journal().reads();
-        reads.attach((delayMs, task) -> tasks.add(task));
+        reads.attach((_, task) -> tasks.add(task));
         Thread owner = Thread.currentThread();
         disk.beforeEachRead(() -> {
             if (Thread.currentThread() == owner) {
@@ -63,7 +63,7 @@ class JournalReadsTest {
         for (int round = 0; round < 40; round++) {
             append(5, random.nextInt(1 << random.nextInt(4, 16)));
             Queue<ExpectedRecord> wanted = new ArrayDeque<>();
-            test.appended.stream().filter(each -> random.nextInt(3) == 0).forEach(wanted::add);
+            test.appended.stream().filter(_ -> random.nextInt(3) == 0).forEach(wanted::add);
             readers.add(wanted);
             readAll(wanted);
             for (int left = tasks.size(); left > 0; left--) {
@@ -107,7 +107,7 @@ class JournalReadsTest {
             }
         });
         List<ExpectedRecord> found = new ArrayList<>();
-        readOne(test.appended.get(0), 10_100, found);
+        readOne(test.appended.getFirst(), 10_100, found);
         runTasks();
 
         Queue<ExpectedRecord> wanted = new ArrayDeque<>(test.appended.subList(10, 100));
@@ -115,7 +115,7 @@ class JournalReadsTest {
         runTasks();
         assertEquals(0, wanted.size());
 
-        hanging.get(0).run();
+        hanging.getFirst().run();
         runTasks();
         assertEquals(1, found.size());
     }
@@ -159,7 +159,7 @@ class JournalReadsTest {
     void shouldPreloadARecordThatExceedsTheCache() throws InterruptedException {
         append(1, 600_000);
 
-        assertEquals(test.appended.get(0), fetchFirst());
+        assertEquals(test.appended.getFirst(), fetchFirst());
         assertTrue(reads.statistics().readBytes() > 600_000);
     }
 
@@ -168,7 +168,7 @@ class JournalReadsTest {
         append(1, 1_000);
         failuresLeft.set(2);
 
-        assertEquals(test.appended.get(0), fetchFirst());
+        assertEquals(test.appended.getFirst(), fetchFirst());
         assertEquals(0, ownerReadCount.get());
     }
 
@@ -178,20 +178,20 @@ class JournalReadsTest {
         failuresLeft.set(3);
 
         assertFalse(assertThrows(JournalFailedException.class, this::fetchFirst).isDamage());
-        assertEquals(test.appended.get(0), fetchFirst());
+        assertEquals(test.appended.getFirst(), fetchFirst());
         assertEquals(0, ownerReadCount.get());
     }
 
     @Test
     void shouldNotPassAnOldFailureThatNobodyHasTakenToALaterReader() throws InterruptedException {
         append(1, 1_000);
-        long position = test.appended.get(0).position();
+        long position = test.appended.getFirst().position();
         failuresLeft.set(3);
         runUntil(() -> reads.fetch(position, 0));
 
         Await.await(() -> !reads.fetch(position, 0), "another read");
 
-        assertEquals(test.appended.get(0), fetchFirst());
+        assertEquals(test.appended.getFirst(), fetchFirst());
         assertEquals(0, ownerReadCount.get());
     }
 
@@ -211,7 +211,7 @@ class JournalReadsTest {
     void shouldResumeAReaderWhoseSegmentIsRecycled() throws InterruptedException {
         append(10, 10_000);
         AtomicBoolean isResumed = new AtomicBoolean();
-        assertFalse(reads.fetch(test.appended.get(0).position(), 10_000));
+        assertFalse(reads.fetch(test.appended.getFirst().position(), 10_000));
         reads.park(() -> isResumed.set(true));
 
         test.journal().dropBefore(test.journal().oldestEndPosition());
@@ -238,12 +238,12 @@ class JournalReadsTest {
     /** Replaces the reader threads, so that the order of all reads is fixed. */
     private void attach(Consumer<DiskRead> reader) {
         disk.beforeEachRead(() -> {});
-        ((SegmentReads) reads).setExecutors(owner -> (read, isAwaited) -> {
+        ((SegmentReads) reads).setExecutors(_ -> (read, _) -> {
             if (read.claim()) {
                 tasks.add(() -> reader.accept(read));
             }
         });
-        reads.attach((delayMs, task) -> tasks.add(task));
+        reads.attach((_, task) -> tasks.add(task));
     }
 
     private void runTasks() {
@@ -276,7 +276,7 @@ class JournalReadsTest {
     }
 
     private ExpectedRecord fetchFirst() throws InterruptedException {
-        long position = test.appended.get(0).position();
+        long position = test.appended.getFirst().position();
         runUntil(() -> reads.fetch(position, 0));
         return test.read(position);
     }

@@ -133,7 +133,7 @@ class JournalRecoveryTest {
     }
 
     private long lastGroupEnd() {
-        return groupEnds.get(groupEnds.size() - 1);
+        return groupEnds.getLast();
     }
 
     private static long previousEnd(SimulatedDisk written) {
@@ -269,7 +269,7 @@ class JournalRecoveryTest {
         SimulatedDisk written = writeSmallJournal(false);
         byte[] content = written.content(SECOND);
         int end = (int) (lastGroupEnd() - TestJournal.SEGMENT_LENGTH);
-        int copied = (int) (entries.get(entries.size() - 1).position() - TestJournal.SEGMENT_LENGTH);
+        int copied = (int) (entries.getLast().position() - TestJournal.SEGMENT_LENGTH);
         System.arraycopy(content, copied, content, end, end - copied);
         written.put(SECOND, content);
 

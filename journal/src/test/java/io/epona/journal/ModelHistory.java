@@ -30,7 +30,7 @@ final class ModelHistory {
 
     /** Owner thread: called before flushing up to the last group. */
     synchronized void flush(DurabilityLevel level) {
-        long end = groups.get(groups.size() - 1).end;
+        long end = groups.getLast().end;
         // Data flushed earlier at a lower level may legitimately be reported as durable already.
         if (level == DurabilityLevel.FSYNC && end > flushedPosition) {
             syncedFlushes.add(end);
@@ -49,7 +49,7 @@ final class ModelHistory {
         if (recoveredEnd < confirmedPosition) {
             throw new AssertionError("lost: confirmed=" + confirmedPosition + " recovered=" + recoveredEnd);
         }
-        Group expected = groups.get(0);
+        Group expected = groups.getFirst();
         for (Group group : groups) {
             if (group.end <= recoveredEnd) {
                 expected = group;

@@ -156,7 +156,7 @@ class NextJournalSegmentPreparerTest {
         killed.close();
 
         RecoveredJournal journal =
-                new JournalRecovery(left, TestJournal.config().build(), view -> {}).run();
+                new JournalRecovery(left, TestJournal.config().build(), _ -> {}).run();
         journal.file().close();
 
         assertTrue(journal.isWholeFileLeft());

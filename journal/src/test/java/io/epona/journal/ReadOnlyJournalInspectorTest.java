@@ -126,7 +126,7 @@ class ReadOnlyJournalInspectorTest implements JournalVisitor {
     @Test
     void shouldDistinguishATornTailFromCorruption() throws Exception {
         write();
-        long last = written.get(written.size() - 1).position();
+        long last = written.getLast().position();
         String name = fileOf(last);
         int keep = (int) (last % TestJournal.SEGMENT_LENGTH) + 60;
         disk.put(name, Arrays.copyOf(disk.content(name), keep));

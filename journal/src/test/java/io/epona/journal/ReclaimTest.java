@@ -130,7 +130,7 @@ class ReclaimTest {
             assertEquals(2 * SEGMENT_LENGTH, journal.oldestPosition());
             assertThrows(
                     IllegalArgumentException.class,
-                    () -> test.read(test.appended.get(0).position()));
+                    () -> test.read(test.appended.getFirst().position()));
             journal.flush(level);
             await(() -> journal.syncedPosition() == journal.appendPosition(), "sync");
             await(() -> !exists(SEGMENT_LENGTH), "drop");
@@ -226,7 +226,7 @@ class ReclaimTest {
         test.close();
         String name = newest();
         byte[] content = torn.content(name);
-        content[(int) (test.appended.get(0).position() % SEGMENT_LENGTH) + 40] ^= 1;
+        content[(int) (test.appended.getFirst().position() % SEGMENT_LENGTH) + 40] ^= 1;
         torn.put(name, content);
         JournalEndState end = ReadOnlyJournalInspector.open(torn).read(new NoDamageListener());
         int expected = JournalRecordFormat.recordLength(300) + JournalRecordFormat.recordLength(400);
@@ -240,7 +240,7 @@ class ReclaimTest {
                 .orElseThrow();
         assertEquals(expected, torn.content(aside).length);
         byte[] healed = torn.content(name);
-        for (int i = (int) (test.appended.get(0).position() % SEGMENT_LENGTH); i < healed.length; i++) {
+        for (int i = (int) (test.appended.getFirst().position() % SEGMENT_LENGTH); i < healed.length; i++) {
             assertEquals(0, healed[i], "offset=" + i);
         }
     }
@@ -260,7 +260,7 @@ class ReclaimTest {
             test.flushAndAwait();
             expected = test.all();
         }
-        long end = expected.get(expected.size() - 1).position() % SEGMENT_LENGTH + 100;
+        long end = expected.getLast().position() % SEGMENT_LENGTH + 100;
         for (String name :
                 disk.list().stream().filter(SegmentHeader::isFileName).toList()) {
             byte[] content = disk.content(name);

@@ -35,7 +35,7 @@ class SegmentDropsTest {
             1,
             pool,
             0,
-            position -> {},
+            _ -> {},
             new BackgroundJobs(System::nanoTime),
             JournalThreading.THREADED);
 
@@ -107,7 +107,7 @@ class SegmentDropsTest {
                 0,
                 pool,
                 0,
-                position -> {},
+                _ -> {},
                 new BackgroundJobs(System::nanoTime),
                 JournalThreading.THREADED);
         late.add(new JournalSegmentRecycler.DroppedSegment(

@@ -53,7 +53,7 @@ class SegmentJournalTest {
             journal.appendGroup(20);
             long end = journal.journal().appendPosition();
             assertTrue(journal.journal().durablePosition()
-                    < journal.appended.get(0).position());
+                    < journal.appended.getFirst().position());
 
             journal.journal().flush(DurabilityLevel.FSYNC);
 

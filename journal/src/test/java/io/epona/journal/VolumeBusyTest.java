@@ -25,7 +25,7 @@ class VolumeBusyTest {
         var threading = new JournalThreading(false, () -> nowNs + disk.forceCount() * 10 * MS);
         JournalConfig config = TestJournal.config().segmentLength(MIB).build();
         try (SegmentJournal journal =
-                SegmentJournal.open(config, disk, () -> {}, view -> {}, new TestJournal(), threading)) {
+                SegmentJournal.open(config, disk, () -> {}, _ -> {}, new TestJournal(), threading)) {
             for (int i = 0; i < 200 && !journal.isVolumeBusy(); i++) {
                 journal.claim(1, 0, MIB / 5);
                 journal.commit(true);
@@ -49,7 +49,7 @@ class VolumeBusyTest {
         var threading = new JournalThreading(false, () -> nowNs);
         JournalConfig config = TestJournal.config().segmentLength(MIB).build();
         try (SegmentJournal journal =
-                SegmentJournal.open(config, disk, () -> {}, view -> {}, new TestJournal(), threading)) {
+                SegmentJournal.open(config, disk, () -> {}, _ -> {}, new TestJournal(), threading)) {
             SegmentFileMaintenanceThread maintenance = journal.maintenance();
             maintenance.onBatch(8 * MIB, nowNs);
             maintenance.load().addRunningSyncs(1);

@@ -28,7 +28,7 @@ public final class ChildSpawningJvm implements AutoCloseable {
         ChildProcess jvm = ChildProcess.start(new ProcessBuilder(command));
         try {
             String pid = jvm.out()
-                    .awaitLine(line -> true, TimeUnit.SECONDS.toMillis(TIMEOUT_S))
+                    .awaitLine(_ -> true, TimeUnit.SECONDS.toMillis(TIMEOUT_S))
                     .orElseThrow(() -> new IOException(
                             "no pid printed: stderr=" + jvm.err().text()));
             return new ChildSpawningJvm(

@@ -19,7 +19,7 @@ public final class ClusterNodeThreads {
         while (thread.isAlive() && thread != Thread.currentThread()) {
             try {
                 thread.join();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 wasInterrupted = true;
             }
         }

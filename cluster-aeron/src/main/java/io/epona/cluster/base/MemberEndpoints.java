@@ -50,8 +50,8 @@ public record MemberEndpoints(String host, int port) {
     public boolean isLoopback(HostAddressCache names) {
         try {
             List<InetAddress> known = names.lastKnown(host);
-            return (known.isEmpty() ? names.resolve(host) : known).get(0).isLoopbackAddress();
-        } catch (UnknownHostException e) {
+            return (known.isEmpty() ? names.resolve(host) : known).getFirst().isLoopbackAddress();
+        } catch (UnknownHostException _) {
             return false;
         }
     }

@@ -190,7 +190,7 @@ public record NodeSettings(
         try {
             NetworkInterface loopback = NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress());
             return loopback != null && loopback.getMTU() >= LARGE_INTERFACE_MTU ? MAX_LOG_MTU : MAX_CONTROL_MTU;
-        } catch (SocketException e) {
+        } catch (SocketException _) {
             return MAX_CONTROL_MTU;
         }
     }

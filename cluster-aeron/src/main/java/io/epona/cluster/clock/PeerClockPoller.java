@@ -97,7 +97,7 @@ public final class PeerClockPoller implements AutoCloseable {
     private boolean pause(long durationMs) {
         try {
             return !closed.await(durationMs, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return false;
         }

@@ -47,7 +47,7 @@ public record BootstrapFile(String name, long recordEnd, long version) {
                     next.previousEnd(),
                     UUID.nameUUIDFromBytes(identity.array()).getLeastSignificantBits()));
         }
-        files.add(new BootstrapFile(segments.get(segments.size() - 1).fileName(), UNFINISHED, 0));
+        files.add(new BootstrapFile(segments.getLast().fileName(), UNFINISHED, 0));
         if (FileStatus.exists(journal.resolve(CheckpointFormat.FILE))) {
             files.add(new BootstrapFile(CheckpointFormat.FILE, UNFINISHED, 0));
         }
@@ -58,7 +58,7 @@ public record BootstrapFile(String name, long recordEnd, long version) {
     private static long lastModifiedMs(Path segment) throws IOException {
         try {
             return Files.getLastModifiedTime(segment).toMillis();
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return 0;
         }
     }

@@ -40,7 +40,7 @@ public final class JournalIntegrityCheck implements JournalVisitor {
     static void runOnNewest(Path directory) throws IOException {
         try {
             ReadOnlyJournalInspector journal = ReadOnlyJournalInspector.open(directory);
-            journal.readFrom(journal.segments().size() - 1, new JournalIntegrityCheck(directory, length -> {}));
+            journal.readFrom(journal.segments().size() - 1, new JournalIntegrityCheck(directory, _ -> {}));
         } catch (JournalOpenException | NodeResyncRequiredException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -69,7 +69,7 @@ public final class JournalIntegrityCheck implements JournalVisitor {
     private boolean stillExists(String segment) {
         try {
             return FileStatus.exists(directory.resolve(segment));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return true;
         }
     }

@@ -100,7 +100,7 @@ public final class NodeDataDirectories {
             if (file.tryLock() != null) {
                 return file;
             }
-        } catch (OverlappingFileLockException e) {
+        } catch (OverlappingFileLockException _) {
             // Another node in this process has it.
         }
         file.close();
@@ -332,7 +332,7 @@ public final class NodeDataDirectories {
             return journal.toString();
         }
         List<Path> kept = diverged(cluster.getParent());
-        return kept.isEmpty() ? "" : kept.get(kept.size() - 1).toString();
+        return kept.isEmpty() ? "" : kept.getLast().toString();
     }
 
     /** The directories in a data directory that keep diverged files, the newest last. */

@@ -49,7 +49,7 @@ public record RecordedMembers(
     }
 
     public MemberList current() {
-        return history.get(history.size() - 1);
+        return history.getLast();
     }
 
     /** The number of member lists that the cluster has had, which grows with each change. */
@@ -112,7 +112,7 @@ public record RecordedMembers(
                     Long.parseLong(found.group(4)),
                     Standing.valueOf(found.group(5)),
                     found.group(6).equals(NO_PLEDGE) ? null : MemberList.parse(found.group(6))));
-        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+        } catch (IllegalArgumentException | IndexOutOfBoundsException _) {
             return Optional.empty();
         }
     }

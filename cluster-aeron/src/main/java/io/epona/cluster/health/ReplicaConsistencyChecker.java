@@ -113,8 +113,8 @@ final class ReplicaConsistencyChecker {
             throw new NodeResyncRequiredException(
                     NodeResyncReason.LEFT_BEHIND,
                     "node was away for longer than the others keep their log: logEnd="
-                            + own.log().end() + " other=" + sources.get(0).node() + " logStart="
-                            + sources.get(0).state().logStart());
+                            + own.log().end() + " other=" + sources.getFirst().node() + " logStart="
+                            + sources.getFirst().state().logStart());
         }
     }
 

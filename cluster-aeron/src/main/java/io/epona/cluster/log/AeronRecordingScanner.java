@@ -76,7 +76,7 @@ final class AeronRecordingScanner {
         long base = recording.segmentBase(end - 1);
         // A padding frame may be longer than a whole write, since only its header is written.
         AtomicLong dataEnd = new AtomicLong(Math.max(from, base));
-        run(dataEnd.get(), end, (data, endPosition) -> dataEnd.set(endPosition));
+        run(dataEnd.get(), end, (_, endPosition) -> dataEnd.set(endPosition));
         return Math.max(base, dataEnd.get() - MAX_WRITE_LENGTH);
     }
 
@@ -109,7 +109,7 @@ final class AeronRecordingScanner {
             try (InputStream file = Channels.newInputStream(
                     FileChannel.open(recording.segment(base)).position(position - base))) {
                 read = file.readNBytes(window, 0, windowLength);
-            } catch (NoSuchFileException e) {
+            } catch (NoSuchFileException _) {
                 // The recording ends with the previous file, or this one is lost; the caller decides.
             }
             Arrays.fill(window, read, windowLength, (byte) 0);

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RaftLogStartupRepair {
     private static final Logger LOGGER = LoggerFactory.getLogger(RaftLogStartupRepair.class);
-    private static final AeronRecordingScanner.Visitor IGNORE = (frame, end) -> {};
+    private static final AeronRecordingScanner.Visitor IGNORE = (_, _) -> {};
     private static final int TERM_ENTRY_LENGTH = 64;
 
     /** The vote file has no checksum, and Aeron writes an entry on every node for each term that an election skips. */
@@ -312,7 +312,7 @@ public final class RaftLogStartupRepair {
         return log == null
                 ? limit
                 : new AeronRecordingScanner(log)
-                        .run(log.start(), limit, (frame, end) -> onProgress.accept(frame.frameLength()));
+                        .run(log.start(), limit, (frame, _) -> onProgress.accept(frame.frameLength()));
     }
 
     /**

@@ -34,7 +34,7 @@ public final class ReadOnlyRaftLog {
         AeronRecordingScanner scanner = new AeronRecordingScanner(log);
         // A frame starts at each boundary of a term buffer.
         long boundary = Math.max(log.start(), (from - 1) & -log.layout().termLength());
-        if (scanner.run(boundary, from, (frame, end) -> {}) != from) {
+        if (scanner.run(boundary, from, (_, _) -> {}) != from) {
             throw damage("Raft log does not continue the journal: logPosition=" + from);
         }
         boolean isOpen = log.stop() == AeronArchiveRecording.OPEN;

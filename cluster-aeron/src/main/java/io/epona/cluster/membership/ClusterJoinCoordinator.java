@@ -336,7 +336,7 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
                             + settings.directory().getParent() + " clusterId="
                             + Long.toHexString(peers.identity().clusterId())
                             + " others="
-                            + Long.toHexString(foreign.get(0).clusterId()));
+                            + Long.toHexString(foreign.getFirst().clusterId()));
         }
         return foreign.stream().filter(NodeStatusReport::isParticipating).toList();
     }
@@ -354,7 +354,7 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
         }
         List<NodeStatusReport> foreign = foreignMembers(settings, peers);
         if (!foreign.isEmpty()) {
-            await("node waits, since node " + foreign.get(0).node() + " has the data of another cluster", others);
+            await("node waits, since node " + foreign.getFirst().node() + " has the data of another cluster", others);
         } else if (hasCommittedMembers()) {
             lifecycle.execute(this::inspectCopy, () -> followMembership(others));
         } else {

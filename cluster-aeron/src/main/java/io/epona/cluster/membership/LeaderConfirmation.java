@@ -27,7 +27,7 @@ final class LeaderConfirmation {
     private final Set<Integer> inTerm = new HashSet<>();
     private int pollCount;
     private Outcome outcome = Outcome.PENDING;
-    private Handler<Boolean> onDecided = isConfirmed -> {};
+    private Handler<Boolean> onDecided = _ -> {};
 
     private enum Outcome {
         PENDING,

@@ -220,9 +220,9 @@ public final class MemberChangeRule {
             return Optional.empty();
         } else if (current.target().size() == members.size()) {
             return report.filter(node -> node.raftState() != RaftState.EMPTY)
-                    .map(node -> "new node has data; check its address, or move its directory aside and keep it");
+                    .map(_ -> "new node has data; check its address, or move its directory aside and keep it");
         }
-        return report.filter(node -> node.raftState() != RaftState.INTACT).map(node -> "new node is copying the data");
+        return report.filter(node -> node.raftState() != RaftState.INTACT).map(_ -> "new node is copying the data");
     }
 
     /**

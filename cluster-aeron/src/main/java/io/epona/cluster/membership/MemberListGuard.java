@@ -177,7 +177,7 @@ public final class MemberListGuard {
         } else {
             logWait(
                     "a node takes part with another list; give all the list that they had: other="
-                            + differing.get(0).node(),
+                            + differing.getFirst().node(),
                     "unknown");
         }
         return found.isPresent();

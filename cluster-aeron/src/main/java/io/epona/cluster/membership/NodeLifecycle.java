@@ -26,7 +26,7 @@ public final class NodeLifecycle {
     private final Host host;
     private final Queue<Step> finishedJobs = new ConcurrentLinkedQueue<>();
     private final Queue<Timer> timers = new PriorityQueue<>((one, other) -> Long.signum(one.dueNs - other.dueNs));
-    private Consumer<NodeState> listener = entered -> {};
+    private Consumer<NodeState> listener = _ -> {};
     private volatile NodeState state = NodeState.WAITING;
 
     /** Supplies the time and runs the jobs: a runner with threads, or a simulation. */
@@ -97,7 +97,7 @@ public final class NodeLifecycle {
 
     /** Starts a job without a result, whose failure {@link #doWork} throws. */
     void execute(Step job, Step onDone) {
-        start(withoutResult(job), nothing -> onDone.run());
+        start(withoutResult(job), _ -> onDone.run());
     }
 
     static Job<Void> withoutResult(Step job) {

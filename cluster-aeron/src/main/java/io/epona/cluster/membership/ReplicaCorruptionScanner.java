@@ -131,10 +131,10 @@ public final class ReplicaCorruptionScanner implements AutoCloseable {
         try {
             try {
                 return pass();
-            } catch (NodeResyncRequiredException suspected) {
+            } catch (NodeResyncRequiredException _) {
                 isRequested = true;
                 return pass();
-            } catch (IOException suspected) {
+            } catch (IOException _) {
                 return pass();
             }
         } catch (NodeResyncRequiredException e) {

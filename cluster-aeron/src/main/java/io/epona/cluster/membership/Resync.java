@@ -140,7 +140,7 @@ final class Resync implements AutoCloseable {
     void refresh(RaftLogExtent log, Step onDone) {
         ownLog = log;
         isRefreshing = log != null;
-        onEnd = isInstalled -> {
+        onEnd = _ -> {
             isRefreshing = false;
             isInspected = false;
             ownLog = null;
@@ -321,7 +321,7 @@ final class Resync implements AutoCloseable {
 
     private void install(Step job) {
         lifecycle.enter(NodeState.INSTALLING);
-        lifecycle.start(NodeLifecycle.withoutResult(job), nothing -> onInstalled(), this::onUnusable);
+        lifecycle.start(NodeLifecycle.withoutResult(job), _ -> onInstalled(), this::onUnusable);
     }
 
     private void onInstalled() throws IOException {

@@ -103,7 +103,7 @@ final class ResyncCopy implements FileCopier.Source<String>, AutoCloseable {
     RaftLogExtent verify() throws IOException {
         draft.sync();
         try {
-            JournalIntegrityCheck.run(directory.journalDraft(), length -> {});
+            JournalIntegrityCheck.run(directory.journalDraft(), _ -> {});
             settings.membership().carryOverTo(directory.clusterDraft());
             RaftLogExtent copied = new RaftLogStartupRepair(directory.clusterDraft()).verify();
             if (copied.end() != logEnd) {

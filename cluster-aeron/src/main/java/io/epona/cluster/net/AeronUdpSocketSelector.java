@@ -365,7 +365,7 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
                 return to.isUnresolved() ? length : sendDatagramChannel.send(datagram, to);
             } catch (IOException e) {
                 sendErrors.add(to.getAddress(), e.getMessage());
-            } catch (UnsupportedAddressTypeException e) {
+            } catch (UnsupportedAddressTypeException _) {
                 sendErrors.add(to.getAddress(), "this node's sockets are of another IP version");
             }
             return length;

@@ -102,7 +102,7 @@ public final class ClusterDatagramCipher {
         long next = in.readLong();
         senders.compute(
                 sender,
-                (number, known) -> known != null && known.keys().isOf(theirs)
+                (_, known) -> known != null && known.keys().isOf(theirs)
                         ? known
                         : new Sender(new DatagramEncryptionKeys(theirs), new DatagramAntiReplayWindow(next)));
     }
@@ -169,7 +169,7 @@ public final class ClusterDatagramCipher {
             sender.window().accept(number);
             datagram.putBytes(0, output.array(), 0, plainLength);
             return plainLength;
-        } catch (GeneralSecurityException e) {
+        } catch (GeneralSecurityException _) {
             return REJECTED;
         }
     }

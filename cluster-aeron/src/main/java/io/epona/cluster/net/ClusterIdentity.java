@@ -116,7 +116,7 @@ public final class ClusterIdentity {
     private static List<MemberEndpoints> addressesIn(String description) {
         try {
             return MemberList.ofDescription(description).addresses();
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return List.of();
         }
     }

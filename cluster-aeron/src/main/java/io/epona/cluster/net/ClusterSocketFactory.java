@@ -207,7 +207,7 @@ public final class ClusterSocketFactory {
             if (stopped.await(ADDRESS_RETRY_MS, TimeUnit.MILLISECONDS)) {
                 throw new IOException("node was stopped");
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("node was interrupted while it waited for its address");
         }

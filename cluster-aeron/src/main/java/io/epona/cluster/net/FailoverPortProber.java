@@ -90,7 +90,7 @@ final class FailoverPortProber implements AutoCloseable {
 
     private List<Port> portsOf(MemberEndpoints peer) {
         return byPeer.computeIfAbsent(
-                peer, absent -> peer.failoverPorts().mapToObj(Port::new).toList());
+                peer, _ -> peer.failoverPorts().mapToObj(Port::new).toList());
     }
 
     private DatagramChannel open() throws IOException {

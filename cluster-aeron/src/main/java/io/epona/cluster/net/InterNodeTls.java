@@ -48,7 +48,7 @@ public final class InterNodeTls {
      */
     public static ReloadingSslContext context(TlsFiles files, String host) throws TlsException {
         return new ReloadingSslContext(new ServerTls(files, ServerTls.ClientCertificates.REQUIRED), (former, read) -> {
-            X509Certificate own = read.chain().get(0);
+            X509Certificate own = read.chain().getFirst();
             List<String> names = CertificateSubjectNames.hosts(own);
             if (names.stream().noneMatch(name -> CertificateSubjectNames.matches(name, bare(host)))) {
                 throw new CertificateException(

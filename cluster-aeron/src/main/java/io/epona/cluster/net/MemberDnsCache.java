@@ -24,7 +24,7 @@ public final class MemberDnsCache implements NameResolverAgent {
     /** Looks a member's host up, which may block. After a failure, returns the last known address if there is one. */
     public InetAddress refresh(String host) throws UnknownHostException {
         refreshed.add(host);
-        return names.resolve(host).get(0);
+        return names.resolve(host).getFirst();
     }
 
     /** Until its next lookup succeeds, a name leads nowhere. An IP address stays. */
@@ -56,7 +56,7 @@ public final class MemberDnsCache implements NameResolverAgent {
         }
         InetSocketAddress next = known.isEmpty()
                 ? InetSocketAddress.createUnresolved(host, address.getPort())
-                : new InetSocketAddress(known.get(0), address.getPort());
+                : new InetSocketAddress(known.getFirst(), address.getPort());
         return Optional.of(next).filter(changed -> !changed.equals(address));
     }
 
@@ -64,7 +64,7 @@ public final class MemberDnsCache implements NameResolverAgent {
     public InetAddress resolve(String name, String uriParamName, boolean isReResolution) {
         List<InetAddress> known = names.lastKnown(name);
         if (!known.isEmpty()) {
-            return known.get(0);
+            return known.getFirst();
         }
         // Aeron also passes addresses that it has resolved before.
         return refreshed.contains(name) ? null : new InetSocketAddress(name, 0).getAddress();

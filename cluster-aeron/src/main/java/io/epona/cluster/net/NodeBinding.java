@@ -74,9 +74,9 @@ public record NodeBinding(Outcome outcome, InetAddress address, String values) {
         InetAddress address;
         try {
             // Aeron resolves the member name even if the node binds another address.
-            InetAddress named = names.resolve(own.host()).get(0);
-            address = configured.isEmpty() ? named : names.resolve(configured).get(0);
-        } catch (UnknownHostException e) {
+            InetAddress named = names.resolve(own.host()).getFirst();
+            address = configured.isEmpty() ? named : names.resolve(configured).getFirst();
+        } catch (UnknownHostException _) {
             return new NodeBinding(Outcome.UNKNOWN_NAME, null, values);
         }
         values += " address=" + address.getHostAddress();

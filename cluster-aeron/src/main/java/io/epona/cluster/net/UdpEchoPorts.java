@@ -76,7 +76,7 @@ public final class UdpEchoPorts implements AutoCloseable {
             for (int port = member.port(); port < member.port() + MemberEndpoints.PORTS; port++) {
                 try (DatagramSocket socket = openSource()) {
                     InetSocketAddress address =
-                            new InetSocketAddress(names.resolve(member.host()).get(0), port);
+                            new InetSocketAddress(names.resolve(member.host()).getFirst(), port);
                     if (!UdpReachabilityProbe.isEchoed(socket, address, datagramLength)) {
                         throw new SocketTimeoutException("no echo");
                     }
@@ -95,7 +95,7 @@ public final class UdpEchoPorts implements AutoCloseable {
         for (int port = sourcePorts.first(); port < sourcePorts.last(); port++) {
             try {
                 return new DatagramSocket(port);
-            } catch (BindException e) {
+            } catch (BindException _) {
                 LOGGER.debug("source port is in use: port={}", port);
             }
         }

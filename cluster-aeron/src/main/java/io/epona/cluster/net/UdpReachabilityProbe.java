@@ -30,7 +30,7 @@ public final class UdpReachabilityProbe {
     public static boolean reaches(InetSocketAddress address, int length) throws IOException {
         try (DatagramSocket socket = new DatagramSocket()) {
             return isEchoed(socket, address, length);
-        } catch (PortUnreachableException e) {
+        } catch (PortUnreachableException _) {
             return true;
         }
     }
@@ -44,7 +44,7 @@ public final class UdpReachabilityProbe {
                 socket.send(new DatagramPacket(Arrays.copyOf(PROBE, length), length));
                 socket.receive(new DatagramPacket(new byte[ECHO.length], ECHO.length));
                 return true;
-            } catch (SocketTimeoutException e) {
+            } catch (SocketTimeoutException _) {
                 // Datagrams get lost, so one silence proves nothing.
             }
         }
@@ -80,7 +80,7 @@ public final class UdpReachabilityProbe {
     static void sendEcho(DatagramChannel channel, InetSocketAddress to) {
         try {
             channel.send(ByteBuffer.wrap(ECHO), to);
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The prober then reports the port as unreachable.
         }
     }

@@ -42,7 +42,7 @@ final class UdpSendErrors {
 
     void add(InetAddress host, String cause) {
         long nowNs = clock.nanoTime();
-        Errors errors = byHost.computeIfAbsent(host, absent -> new Errors(nowNs));
+        Errors errors = byHost.computeIfAbsent(host, _ -> new Errors(nowNs));
         errors.cause = cause;
         errors.firstNs = nowNs - errors.lastNs > LASTING_NS ? nowNs : errors.firstNs;
         errors.lastNs = nowNs;

@@ -251,7 +251,7 @@ public final class PeerSession implements AutoCloseable {
         try (FileChannel content = FileChannel.open(path)) {
             new ChangedBlocks().send(Channels.newInputStream(content), content.size(), copied, out, this::copy);
             out.writeBoolean(FileStatus.exists(path));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             out.writeLong(0);
             out.writeBoolean(false);
         }
@@ -280,7 +280,7 @@ public final class PeerSession implements AutoCloseable {
             Arrays.fill(chunk, from.readNBytes(chunk, 0, wanted), wanted, (byte) 0);
             // A write has no timeout, and a caller that stops reading would keep the files pinned.
             CompletableFuture<Void> written = new CompletableFuture<>();
-            written.orTimeout(STALL_LIMIT_MS, TimeUnit.MILLISECONDS).exceptionally(stalled -> {
+            written.orTimeout(STALL_LIMIT_MS, TimeUnit.MILLISECONDS).exceptionally(_ -> {
                 CloseHelper.quietClose(caller);
                 return null;
             });

@@ -321,7 +321,7 @@ public final class PeerStatusPoller implements AutoCloseable {
             try (PeerConnection call = connect(member)) {
                 NodeFormatVersions.read(call.request(PeerRequestServer.ASK_FORMAT));
                 return false;
-            } catch (ConnectException e) {
+            } catch (ConnectException _) {
                 return true;
             } catch (IOException e) {
                 LOGGER.debug("node does not answer: member={} cause={}", member.text(), e.getMessage());

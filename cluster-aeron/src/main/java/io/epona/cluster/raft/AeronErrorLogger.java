@@ -50,7 +50,7 @@ public final class AeronErrorLogger implements ErrorHandler {
 
     /** @param onUnreadableLog called when the archive fails to read a recording */
     public AeronErrorLogger(Runnable onUnreadableLog, LongSupplier nanoTime) {
-        this(onUnreadableLog, nanoTime, cause -> {});
+        this(onUnreadableLog, nanoTime, _ -> {});
     }
 
     /** @param observer is given every error, also those that are not logged */
@@ -95,7 +95,7 @@ public final class AeronErrorLogger implements ErrorHandler {
             byKind.clear();
         }
         long nowNs = nanoTime.getAsLong();
-        Repeats repeats = byKind.computeIfAbsent(NUMBERS.matcher(cause).replaceAll(""), kind -> new Repeats());
+        Repeats repeats = byKind.computeIfAbsent(NUMBERS.matcher(cause).replaceAll(""), _ -> new Repeats());
         if (repeats.count++ == 0) {
             repeats.loggedNs = nowNs;
             return Optional.of("replication error: cause=" + cause + " remedy=" + remedy(cause));

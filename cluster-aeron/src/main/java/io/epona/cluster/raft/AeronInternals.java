@@ -34,7 +34,7 @@ final class AeronInternals {
             Object proxy = Proxy.newProxyInstance(
                     type.getClassLoader(),
                     new Class<?>[] {type},
-                    (self, method, arguments) -> method.getDeclaringClass() == type
+                    (_, method, arguments) -> method.getDeclaringClass() == type
                             ? factory.apply((String) arguments[0])
                             : method.invoke(factory, arguments));
             call(client, "logBuffersFactory", type, proxy);

@@ -167,7 +167,7 @@ final class PendingRaftProposals {
                     .ingressChannel(AeronAgentLauncher.INGRESS_CHANNEL)
                     .idleStrategy(idle)
                     .egressChannel("aeron:ipc?term-length=64k")
-                    .egressListener((clusterSession, timestamp, buffer, offset, length, header) -> {}));
+                    .egressListener((_, _, _, _, _, _) -> {}));
         }
         session = connecting.poll();
         if (session != null) {

@@ -105,7 +105,7 @@ final class PrivateLogBuffers implements LogFactory {
             return add(new Log(
                     Long.toString(correlationId),
                     termLength,
-                    (offset, size) -> zeros.map(FileChannel.MapMode.PRIVATE, 0, size)));
+                    (_, size) -> zeros.map(FileChannel.MapMode.PRIVATE, 0, size)));
         } catch (IOException e) {
             throw new UncheckedIOException("no memory for a stream: termLength=" + termLength, e);
         }

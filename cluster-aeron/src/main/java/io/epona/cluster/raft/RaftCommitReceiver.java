@@ -86,7 +86,7 @@ final class RaftCommitReceiver implements ClusteredService {
         ByteArrayOutputStream state = new ByteArrayOutputStream();
         while (!snapshot.isEndOfStream()) {
             int fragments = snapshot.poll(
-                    (buffer, offset, length, header) -> {
+                    (buffer, offset, length, _) -> {
                         byte[] chunk = new byte[length];
                         buffer.getBytes(offset, chunk);
                         state.writeBytes(chunk);

@@ -27,7 +27,7 @@ class ClockOffsetMonitorTest {
                         .toList(),
                 new ClusterView.Counters(0, 0, 0, 0, 0),
                 offsetsMs);
-        return IntStream.range(0, 5).anyMatch(round -> monitor.run(view, nowNs += TimeUnit.SECONDS.toNanos(1)));
+        return IntStream.range(0, 5).anyMatch(_ -> monitor.run(view, nowNs += TimeUnit.SECONDS.toNanos(1)));
     }
 
     @Test

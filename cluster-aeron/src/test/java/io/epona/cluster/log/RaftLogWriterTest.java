@@ -61,7 +61,7 @@ class RaftLogWriterTest {
         var spareLayout = new RaftLogSpare.Layout(FILE_LENGTH, FILE_LENGTH);
         supply = new RaftLogFileSupply(directory, spareLayout, FILE_LENGTH, this::readSupplyClock, () -> {});
         supply.configure(true, true);
-        writer = new RaftLogWriter(supply, () -> nowNs, spentNs -> syncNs, () -> wakeCount++);
+        writer = new RaftLogWriter(supply, () -> nowNs, _ -> syncNs, () -> wakeCount++);
         writer.open(0, 0, FILE_LENGTH, 0);
         var layout = new AeronArchiveRecording.Layout(FILE_LENGTH, FILE_LENGTH, FIRST_TERM_ID, 8_192);
         log = new AeronArchiveRecording(archive, 0, 0, AeronArchiveRecording.OPEN, layout, true);
@@ -123,7 +123,7 @@ class RaftLogWriterTest {
     }
 
     private long scan(List<Long> frameEnds) throws IOException {
-        return new AeronRecordingScanner(log).run(purgedEnd, Long.MAX_VALUE, (frame, at) -> frameEnds.add(at));
+        return new AeronRecordingScanner(log).run(purgedEnd, Long.MAX_VALUE, (_, at) -> frameEnds.add(at));
     }
 
     private boolean isTornAtItsEnd() throws IOException {
@@ -278,7 +278,7 @@ class RaftLogWriterTest {
         var scanner = new AeronRecordingScanner(
                 new AeronArchiveRecording(archive, 1, 0, AeronArchiveRecording.OPEN, layout, true));
 
-        assertEquals(fileLength, scanner.run(0, fileLength, (frame, at) -> {}));
+        assertEquals(fileLength, scanner.run(0, fileLength, (_, _) -> {}));
         assertEquals(0, scanner.lastWriteStart(0, fileLength));
     }
 

@@ -81,7 +81,7 @@ class MemberChangeRuleTest {
     private void update(char machine, String configured, StorageReport storage) {
         reports.compute(
                 address(machine),
-                (address, old) -> new MembershipReport(
+                (_, old) -> new MembershipReport(
                         old.node(), current, old.role(), old.raftState(), VERSION, list(configured), storage));
     }
 

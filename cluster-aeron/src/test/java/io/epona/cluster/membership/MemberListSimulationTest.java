@@ -73,12 +73,12 @@ class MemberListSimulationTest {
         } else if (choice < 27) {
             restart(node, 0);
         } else if (choice < 40) {
-            delayed.put(node.number, nodes.poll(other -> random.nextInt(8) > 0));
+            delayed.put(node.number, nodes.poll(_ -> random.nextInt(8) > 0));
         } else if (choice < 80) {
             nodes.step(
                     node.number,
                     Objects.requireNonNullElseGet(
-                            delayed.remove(node.number), () -> nodes.poll(other -> random.nextInt(20) > 0)));
+                            delayed.remove(node.number), () -> nodes.poll(_ -> random.nextInt(20) > 0)));
         } else if (node.isParticipating()) {
             List<Node> voters = new ArrayList<>(votersFor(node));
             Collections.shuffle(voters, random);

@@ -109,7 +109,7 @@ final class ModelledNodes {
     }
 
     boolean step(int number) {
-        return step(number, poll(other -> true));
+        return step(number, poll(_ -> true));
     }
 
     /** Steps all nodes until none writes any more; returns those that participate. */

@@ -41,7 +41,7 @@ class ReplicaCorruptionScannerTest implements DurabilityListener {
         Path journal = root.resolve("journal");
         JournalConfig config =
                 JournalConfig.builder(journal).segmentLength(64 * 1024).build();
-        SegmentJournal.open(config, view -> {}, this).close();
+        SegmentJournal.open(config, _ -> {}, this).close();
         NodeSettings settings = new NodeSettings(
                 0,
                 List.of(new MemberEndpoints("127.0.0.1", 7670)),

@@ -51,7 +51,7 @@ class ClusterSocketFactoryTest {
         ClusterSocketFactory clone = nodeWhoseNameLeadsTo(ELSEWHERE);
         AtomicInteger calls = new AtomicInteger();
 
-        clone.awaitOwnName(own -> calls.incrementAndGet() < 2);
+        clone.awaitOwnName(_ -> calls.incrementAndGet() < 2);
 
         assertEquals(2, calls.get());
         assertTrue(clone.hasWaited());
@@ -62,14 +62,14 @@ class ClusterSocketFactoryTest {
         ClusterSocketFactory clone = nodeWhoseNameLeadsTo(ELSEWHERE);
         clone.stopWaiting();
 
-        assertThrows(IOException.class, () -> clone.awaitOwnName(own -> true));
+        assertThrows(IOException.class, () -> clone.awaitOwnName(_ -> true));
     }
 
     @Test
     void shouldNotWaitBehindNat() throws IOException {
         ClusterSocketFactory node = nodeWhoseNameLeadsTo(ELSEWHERE);
 
-        node.awaitOwnName(own -> false);
+        node.awaitOwnName(_ -> false);
 
         assertFalse(node.hasWaited());
     }
@@ -78,7 +78,7 @@ class ClusterSocketFactoryTest {
     void shouldNotWaitIfItsNameLeadsToLoopback() throws IOException {
         ClusterSocketFactory node = nodeWhoseNameLeadsTo("127.0.1.1");
 
-        node.awaitOwnName(own -> true);
+        node.awaitOwnName(_ -> true);
 
         assertFalse(node.hasWaited());
     }

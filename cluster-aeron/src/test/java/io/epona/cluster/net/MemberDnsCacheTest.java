@@ -17,8 +17,8 @@ class MemberDnsCacheTest {
     private static final InetSocketAddress SECOND = new InetSocketAddress("192.0.2.2", PORT);
     private static final InetSocketAddress FORMER = new InetSocketAddress("192.0.2.9", PORT);
 
-    private final MemberDnsCache cache = new MemberDnsCache(
-            new HostAddressCache(host -> new InetAddress[] {FIRST.getAddress(), SECOND.getAddress()}));
+    private final MemberDnsCache cache =
+            new MemberDnsCache(new HostAddressCache(_ -> new InetAddress[] {FIRST.getAddress(), SECOND.getAddress()}));
 
     @BeforeEach
     void lookUp() throws UnknownHostException {

@@ -81,7 +81,7 @@ class NodeBindingTest {
             String own, String others, String configured, boolean hasTls, NodeBinding.Outcome outcome, String bound) {
         resolveTo(own, others);
 
-        NodeBinding binding = NodeBinding.of(configured, members.get(0), members, hasTls, names);
+        NodeBinding binding = NodeBinding.of(configured, members.getFirst(), members, hasTls, names);
 
         assertEquals(outcome, binding.outcome());
         assertEquals(bound, binding.address() == null ? null : binding.address().getHostAddress());

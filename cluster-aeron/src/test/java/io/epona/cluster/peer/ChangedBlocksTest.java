@@ -47,8 +47,8 @@ class ChangedBlocksTest {
                             content.length,
                             ChangedBlocks.readDescription(input(request)),
                             new DataOutputStream(response),
-                            (block, length) -> block.transferTo(response));
-            new ChangedBlocks().receive(input(response), copy, directory, (length, isSent) -> {});
+                            (block, _) -> block.transferTo(response));
+            new ChangedBlocks().receive(input(response), copy, directory, (_, _) -> {});
         }
         assertArrayEquals(content, Files.readAllBytes(directory.resolve("copy")));
         return response.size() / BLOCK;

@@ -80,7 +80,7 @@ class BadDiskSimulationTest {
 
     private static void run(RaftSimulation.Scenario scenario) throws Exception {
         new RaftSimulation(Seeds.fixed(1), EnumSet.allOf(Correction.class)).run(3, TIMEOUT_MS, cluster -> {
-            cluster.monitor((node, state) -> {});
+            cluster.monitor((_, _) -> {});
             cluster.awaitRecovery(cluster::startAll);
             long recoveryMs = scenario.run(cluster);
             assertFalse(cluster.coverage().contains("state COPYING"), "a node has resynced");

@@ -31,7 +31,7 @@ class BlockedPortSimulationTest {
                 cluster.network().openFirewalls();
                 awaitLinks(cluster);
             }
-            cluster.nodes().get(0).kill();
+            cluster.nodes().getFirst().kill();
             long recoveryMs = cluster.awaitRecovery(cluster::startAll);
             assertFalse(cluster.run(TimeUnit.SECONDS.toNanos(5), () -> isBroken(cluster, 1, 2)));
             awaitLinks(cluster);
@@ -55,10 +55,10 @@ class BlockedPortSimulationTest {
 
     private static void run(RaftSimulation.Scenario scenario) throws Exception {
         new RaftSimulation(2, EnumSet.allOf(Correction.class)).run(3, 1_000, cluster -> {
-            cluster.monitor((node, state) -> {});
+            cluster.monitor((_, _) -> {});
             cluster.preferLeaders(Set.of(0));
             cluster.awaitRecovery(cluster::startAll);
-            assertTrue(cluster.nodes().get(0).isServing());
+            assertTrue(cluster.nodes().getFirst().isServing());
             awaitLinks(cluster);
             return scenario.run(cluster);
         });

@@ -91,7 +91,7 @@ class FullStopSimulationTest {
     private static void run(boolean isMonitored, RaftSimulation.Scenario scenario) throws Exception {
         new RaftSimulation(2, EnumSet.allOf(Correction.class)).run(3, 1_000, cluster -> {
             if (isMonitored) {
-                cluster.monitor((node, state) -> {});
+                cluster.monitor((_, _) -> {});
             }
             cluster.releases().oldNodes.addAll(Set.of(0, 1, 2));
             cluster.releases().activeVersion = SimulatedReleases.OLD_VERSION;

@@ -65,7 +65,7 @@ final class LifecycleFaults {
 
     /** Starts the cluster, empty or from a single broker's journal, and takes the backups that are restored later. */
     void bootstrap(boolean hasOrigin) throws Exception {
-        Path origin = cluster.nodes().get(0).disk.journal();
+        Path origin = cluster.nodes().getFirst().disk.journal();
         if (hasOrigin) {
             new SimulatedJournal(origin).sync();
         }

@@ -175,8 +175,7 @@ final class RaftFaults {
             case SLOW_DISK -> node.diskHealth.slowDownTo(millis(1 << random.nextInt(11)));
             case HANGING_DISK -> node.diskHealth.hangFor(millis(random.nextInt(1 << random.nextInt(10, 16))));
             case FAILING_DISK -> node.diskHealth.failFor(millis(random.nextInt(4_000)));
-            case FALSE_HINT ->
-                nodes.stream().filter(each -> random.nextInt(4) > 0).forEach(SimulatedNode::suspectLeader);
+            case FALSE_HINT -> nodes.stream().filter(_ -> random.nextInt(4) > 0).forEach(SimulatedNode::suspectLeader);
             case STRANGER -> network.estrange(node.id);
             default -> disturb(fault, node);
         }

@@ -147,8 +147,8 @@ final class RaftInvariants {
             lacking += heldCounts[node] == confirmed.size() ? 0 : 1;
         }
         if (lacking >= quorum) {
-            throw new AssertionError("no quorum holds a confirmed batch: batch=" + confirmed.get(confirmed.size() - 1)
-                    + " confirmed=" + confirmed.size() + " held=" + Arrays.toString(heldCounts));
+            throw new AssertionError("no quorum holds a confirmed batch: batch=" + confirmed.getLast() + " confirmed="
+                    + confirmed.size() + " held=" + Arrays.toString(heldCounts));
         }
     }
 

@@ -234,7 +234,7 @@ final class RaftScenario {
         cluster.listen(RaftScenario::syncVoteSlowly, () -> {});
         former.kill();
         await(SimulatedNode::isServing);
-        cluster.listen(node -> {}, () -> {});
+        cluster.listen(_ -> {}, () -> {});
     }
 
     private static void syncVoteSlowly(SimulatedNode node) {

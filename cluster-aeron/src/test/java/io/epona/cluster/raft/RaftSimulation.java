@@ -127,7 +127,7 @@ final class RaftSimulation {
     Result runRecycling() throws Exception {
         return run(3, 1_000, cluster -> {
             RaftFaults faults = new RaftFaults(cluster, random, coverage);
-            cluster.monitor((node, state) -> {});
+            cluster.monitor((_, _) -> {});
             cluster.awaitRecovery(cluster::startAll);
             long end = 2L * NodeSettings.LOG_FILE_LENGTH - (2 << 20) + random.nextInt(5 << 20);
             cluster.loadUpTo(end);
@@ -153,7 +153,7 @@ final class RaftSimulation {
                 .toList();
         return run(named, 1_000, cluster -> {
             RaftFaults faults = new RaftFaults(cluster, random, coverage);
-            cluster.monitor((node, state) -> {});
+            cluster.monitor((_, _) -> {});
             cluster.awaitRecovery(cluster::startAll);
             for (int count = 0; count < ADDRESS_CHANGE_COUNT; count++) {
                 faults.cloneNode();

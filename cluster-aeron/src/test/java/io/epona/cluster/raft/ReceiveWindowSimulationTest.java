@@ -46,7 +46,7 @@ class ReceiveWindowSimulationTest {
     void shouldFailOverWhileTheRestOfTheLogIsWithheldFromAFollower() throws Exception {
         simulation.run(3, 1_000, cluster -> {
             commitDuringPause(cluster, start(cluster), NodeSettings.LOG_TERM_LENGTH / 4);
-            cluster.nodes().get(0).kill();
+            cluster.nodes().getFirst().kill();
             return cluster.awaitService(() -> {});
         });
     }
@@ -61,7 +61,7 @@ class ReceiveWindowSimulationTest {
 
     private static void commitDuringPause(SimulatedCluster cluster, SimulatedNode follower, int length)
             throws Exception {
-        SimulatedNode leader = cluster.nodes().get(0);
+        SimulatedNode leader = cluster.nodes().getFirst();
         follower.pause(PAUSE_NS);
         leader.propose(length / PendingRaftProposals.MAX_CONTENT);
         assertTrue(cluster.run(PAUSE_NS, leader::hasAllConfirmed), "the others commit without it");

@@ -58,7 +58,7 @@ class SendErrorSimulationTest {
     @Test
     void shouldGoOnBesideAMemberWhoseNameLeadsToAnotherIpVersion() throws Exception {
         run(cluster -> {
-            cluster.monitor((node, state) -> {});
+            cluster.monitor((_, _) -> {});
             cluster.awaitRecovery(cluster::startAll);
             SimulatedNode leader = cluster.leader();
             cluster.nodes().get(2).kill();

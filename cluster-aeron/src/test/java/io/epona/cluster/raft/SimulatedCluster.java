@@ -71,10 +71,10 @@ final class SimulatedCluster {
     private final Set<String> coverage = new TreeSet<>();
     private final int proposalIntervalMs;
     private final int electionTimeoutMs;
-    private Consumer<SimulatedNode> onElectionState = node -> {};
+    private Consumer<SimulatedNode> onElectionState = _ -> {};
     private Runnable onBlocked = () -> {};
     private Set<Integer> preferredLeaders = Set.of();
-    private BiConsumer<SimulatedNode, NodeState> onLifecycleState = (node, state) -> {};
+    private BiConsumer<SimulatedNode, NodeState> onLifecycleState = (_, _) -> {};
     private boolean isMonitored;
     private long bulkEnd;
     private long nowNs;
@@ -186,7 +186,7 @@ final class SimulatedCluster {
     }
 
     RaftPlatform platform(Set<Correction> corrections, LongUnaryOperator onLogWrite, StorageDirectory log) {
-        return new RaftPlatform(clock, new Random(random.nextLong()), corrections, onLogWrite, archive -> log);
+        return new RaftPlatform(clock, new Random(random.nextLong()), corrections, onLogWrite, _ -> log);
     }
 
     long electionTimeoutNs() {

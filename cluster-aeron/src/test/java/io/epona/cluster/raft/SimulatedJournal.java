@@ -40,7 +40,7 @@ final class SimulatedJournal {
     }
 
     LastCommittedJournalBatch head() {
-        return unsynced.isEmpty() ? synced : unsynced.get(unsynced.size() - 1);
+        return unsynced.isEmpty() ? synced : unsynced.getLast();
     }
 
     long syncedLogPosition() {
@@ -78,7 +78,7 @@ final class SimulatedJournal {
                 .writeBufferLength(SEGMENT_LENGTH)
                 .hotTailLength(0)
                 .build();
-        SegmentJournal journal = SegmentJournal.open(config, view -> {}, new DurabilityListener() {
+        SegmentJournal journal = SegmentJournal.open(config, _ -> {}, new DurabilityListener() {
             @Override
             public void onDurable(long position) {
                 // Closing waits for the disk.

@@ -159,8 +159,7 @@ final class SimulatedMembers {
 
     private void observe(Membership seen) throws IOException {
         if (seen.isCommitted()) {
-            assertEquals(
-                    byVersion.computeIfAbsent(seen.version(), version -> seen), seen, "a version has two memberships");
+            assertEquals(byVersion.computeIfAbsent(seen.version(), _ -> seen), seen, "a version has two memberships");
         }
         if (seen.version() <= latest.version()) {
             return;
@@ -354,7 +353,7 @@ final class SimulatedMembers {
 
     private void runRound() throws Exception {
         cluster.run(ROUND_NS, () -> false);
-        poll(node -> true);
+        poll(_ -> true);
     }
 
     /** The change must complete by itself; or, if a machine is lost for good, its cancellation must. */

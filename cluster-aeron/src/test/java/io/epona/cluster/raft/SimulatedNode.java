@@ -81,7 +81,7 @@ final class SimulatedNode {
                 disk.directory(),
                 disk.journal(),
                 new DurableFileOperations(this::onSync),
-                directory -> disk.usableSpace());
+                _ -> disk.usableSpace());
         if (!hasStarted && !isDamaged() && !cluster.isMonitored()) {
             files.claimForNewCluster();
             files.recordMembers(RecordedMembers.first(settings.memberList()));

@@ -104,8 +104,8 @@ final class SimulatedProcess {
                             || settings.membership().current().isChanging(),
                     log,
                     onChange,
-                    batchId -> {},
-                    cluster.platform(corrections, spentNs -> onLogWrite(), logFiles));
+                    _ -> {},
+                    cluster.platform(corrections, _ -> onLogWrite(), logFiles));
             lifecycle.launch();
             IntSupplier consensus = lifecycle.loop().consensus.get();
             lifecycle.loop().consensus.set(() -> awaitedSyncs > 0 || hasWriteFailed ? 0 : consensus.getAsInt());
@@ -246,7 +246,7 @@ final class SimulatedProcess {
         } catch (Exception e) {
             throw new IOException("Raft log cannot be pinned: cause=" + e, e);
         }
-        return pinned.get(0);
+        return pinned.getFirst();
     }
 
     void pauseUntil(long timeNs) {

@@ -45,7 +45,7 @@ final class SimulatedReleases {
             return node;
         }
         return (PeerRequestServer.Node) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {PeerRequestServer.Node.class}, (proxy, method, values) -> {
+                getClass().getClassLoader(), new Class<?>[] {PeerRequestServer.Node.class}, (_, method, values) -> {
                     try {
                         Object result = method.invoke(node, values);
                         return result instanceof NodeStatusReport report ? ofOldRelease(report) : result;

@@ -43,7 +43,7 @@ class StrangerSimulationTest {
             cluster.network().estrange(1);
             cluster.network().estrange(2);
             cluster.run(WATCH_NS, () -> false);
-            cluster.nodes().get(0).shutDown();
+            cluster.nodes().getFirst().shutDown();
             cluster.startAll();
             cluster.run(WATCH_NS, () -> false);
 
@@ -70,7 +70,7 @@ class StrangerSimulationTest {
 
     private static void run(RaftSimulation.Scenario scenario) throws Exception {
         new RaftSimulation(2, EnumSet.allOf(Correction.class)).run(3, 1_000, cluster -> {
-            cluster.monitor((node, state) -> {});
+            cluster.monitor((_, _) -> {});
             cluster.preferLeaders(Set.of(0));
             cluster.awaitRecovery(cluster::startAll);
             return scenario.run(cluster);

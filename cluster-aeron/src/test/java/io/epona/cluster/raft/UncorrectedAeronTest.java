@@ -50,7 +50,7 @@ class UncorrectedAeronTest {
                     new ClusterNodeCounters(),
                     new RaftLogStartupRepair(directory).recover(BatchId.START, 0),
                     () -> {},
-                    batchId -> {})) {
+                    _ -> {})) {
                 node.start();
             }
         }

@@ -41,7 +41,7 @@ public final class TearingDirectory implements StorageDirectory {
 
     /** The position in the log from which a power loss may undo writes; {@link Long#MAX_VALUE} if all are synced. */
     public long unsyncedPosition() {
-        return unsynced.isEmpty() ? Long.MAX_VALUE : unsynced.get(0).position();
+        return unsynced.isEmpty() ? Long.MAX_VALUE : unsynced.getFirst().position();
     }
 
     /** Undoes none, some or all of the unsynced sectors in this directory, or in a copy of it. */

@@ -115,7 +115,7 @@ class QpidJmsTest {
         epona.createProducer().send(queue, "poison");
         try (JMSContext amqp = amqp();
                 EponaAdmin admin = EponaAdmin.connect(broker.uri(), Login.OPERATOR.user(), Login.PASSWORD)) {
-            amqp.createConsumer(queue).setMessageListener(message -> {
+            amqp.createConsumer(queue).setMessageListener(_ -> {
                 throw new IllegalStateException("listener fails");
             });
             assertTimeoutPreemptively(Duration.ofMillis(WAIT_MS), () -> {

@@ -116,7 +116,7 @@ class WorkerExitTest {
                 List<Delivery> held =
                         prefetch(worker, jobs.subList(incarnation, jobs.size()).toArray(String[]::new));
                 assertTrue(held.stream().allMatch(job -> job.failedDeliveries() <= 1));
-                worker.settle(held.remove(0), Accepted.getInstance());
+                worker.settle(held.removeFirst(), Accepted.getInstance());
                 exit(worker, held, outcome, exit);
             }
         }
@@ -195,7 +195,7 @@ class WorkerExitTest {
         List<Delivery> held = new ArrayList<>();
         for (String job : jobs) {
             held.add(worker.receive(LINK));
-            assertEquals(job, held.get(held.size() - 1).value());
+            assertEquals(job, held.getLast().value());
         }
         return held;
     }

@@ -26,7 +26,7 @@ public final class Bridge {
             Thread thread = new Thread(
                     () -> bridge.run(flow), "epona-bridge " + flow.ends().source());
             thread.setDaemon(true);
-            thread.setUncaughtExceptionHandler((dead, failure) -> bridge.outcome.completeExceptionally(failure));
+            thread.setUncaughtExceptionHandler((_, failure) -> bridge.outcome.completeExceptionally(failure));
             thread.start();
         }
         return bridge;
@@ -54,7 +54,7 @@ public final class Bridge {
         flows.forEach(Flow::stop);
         try {
             ended.await(STOP_TIMEOUT_S, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
         outcome.complete(null);

@@ -63,7 +63,7 @@ public final class Migration {
             try {
                 pending.get(done).get(PROGRESS_INTERVAL_MS, TimeUnit.MILLISECONDS);
                 done++;
-            } catch (TimeoutException e) {
+            } catch (TimeoutException _) {
                 checkProgress(timeout);
             } catch (ExecutionException e) {
                 throw failure(
@@ -98,7 +98,7 @@ public final class Migration {
             threads.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             threads.shutdownNow();
             counters.invokeAll(tasks(QueueDrain::countLeft), COUNT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
             threads.shutdownNow();

@@ -57,7 +57,7 @@ public final class BrokerNode implements AutoCloseable {
             BrokerConfig config, Optional<LeaderFollowerStateMachine> cluster, Consumer<EponaBroker> onServing) {
         this.cluster = cluster;
         this.site = Optional.ofNullable(config.storage().site())
-                .filter(settings -> config.directory() != null)
+                .filter(_ -> config.directory() != null)
                 .map(settings -> new LocalSite(
                         settings,
                         config.storage().siteSettingHashes(),
@@ -326,10 +326,10 @@ public final class BrokerNode implements AutoCloseable {
             isClosed = true;
             served = serving;
         }
-        site.filter(local -> isClustered()).ifPresent(this::linger);
+        site.filter(_ -> isClustered()).ifPresent(this::linger);
         if (served != null) {
             // With a second site, the leader has yet to end the log that it ships.
-            cluster.filter(member -> site.isEmpty()).ifPresent(LeaderFollowerStateMachine::resignEarly);
+            cluster.filter(_ -> site.isEmpty()).ifPresent(LeaderFollowerStateMachine::resignEarly);
             served.close();
         }
         site.ifPresent(LocalSite::close);
@@ -337,7 +337,7 @@ public final class BrokerNode implements AutoCloseable {
         try {
             end.await();
             AsyncLogger.flush();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -346,7 +346,7 @@ public final class BrokerNode implements AutoCloseable {
         try {
             Supplier<NodeStop> notice = () -> view().map(BrokerNode::stopOf).orElse(NodeStop.UNKNOWN_NODE);
             end.await(local.beginLinger(notice), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -521,7 +521,7 @@ public final class EponaBroker implements AutoCloseable {
             stop(ErrorCode.BROKER_CLOSING, "the broker is being stopped");
             end.await();
             AsyncLogger.flush();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
             NettyThreadLocalCleaner.clear(isBare);

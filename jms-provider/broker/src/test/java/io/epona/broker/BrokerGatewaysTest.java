@@ -85,7 +85,7 @@ class BrokerGatewaysTest {
             gateway.onClose()
                     .add(() -> assertThrows(
                             RejectedExecutionException.class,
-                            () -> gateway.host().connect(client, new Transports.Endpoint(null, link -> null))));
+                            () -> gateway.host().connect(client, new Transports.Endpoint(null, _ -> null))));
         }
 
         assertNull(RecordingGatewayProvider.of(broker));
@@ -158,7 +158,7 @@ class BrokerGatewaysTest {
     })
     void shouldChooseTheMechanismOfAUser(
             String user, String password, boolean hasLdap, boolean hasOidc, LoginMechanism expected) {
-        UserDirectory directory = (name, secret) -> new UserDirectory.Account(name, Set.of());
+        UserDirectory directory = (name, _) -> new UserDirectory.Account(name, Set.of());
         DirectorySettings settings =
                 new DirectorySettings(hasLdap ? directory : null, hasOidc ? directory : null, Map.of(), Duration.ZERO);
         Users users = Users.of(List.of(ALICE), false, null)

@@ -99,7 +99,7 @@ class ContainmentTest {
         assertEquals(
                 ErrorCode.MALFORMED_FRAME.number(),
                 new DisconnectDecoder()
-                        .wrapAndApplyHeader(socket.take().get(0), 0, new MessageHeaderDecoder())
+                        .wrapAndApplyHeader(socket.take().getFirst(), 0, new MessageHeaderDecoder())
                         .code());
     }
 
@@ -123,12 +123,12 @@ class ContainmentTest {
         List<NioBuffer> responses = socket.take();
         assertEquals(List.of(ResponseDecoder.TEMPLATE_ID), templates(responses));
         ResponseDecoder response =
-                new ResponseDecoder().wrapAndApplyHeader(responses.get(0), 0, new MessageHeaderDecoder());
+                new ResponseDecoder().wrapAndApplyHeader(responses.getFirst(), 0, new MessageHeaderDecoder());
         assertEquals(ErrorCode.INTERNAL_ERROR.number(), response.code());
         assertEquals(1, broker.core().failedRequestCount());
         assertFalse(socket.isClosed());
         request("browse");
-        assertEquals(BrowsedDecoder.TEMPLATE_ID, templates(socket.take()).get(0));
+        assertEquals(BrowsedDecoder.TEMPLATE_ID, templates(socket.take()).getFirst());
     }
 
     private static List<Integer> templates(List<NioBuffer> responses) {

@@ -38,7 +38,7 @@ final class FuzzingClient implements AutoCloseable {
         try {
             say();
             listen();
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The broker has closed the connection.
             close();
         }
@@ -67,7 +67,7 @@ final class FuzzingClient implements AutoCloseable {
             if (values.oneIn(2)) {
                 write(frames.resumeComplete());
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             close();
         }
     }

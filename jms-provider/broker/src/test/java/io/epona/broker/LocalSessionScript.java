@@ -67,7 +67,7 @@ final class LocalSessionScript implements SessionScript {
             session.send(lastSequence, false, unconfirmed.get(lastSequence));
         } else if (isTransacted && transaction.size() < MAX_TRANSACTED) {
             transaction.add(session.newMessage(Outcome.NO));
-            session.send(transaction.size(), true, transaction.get(transaction.size() - 1));
+            session.send(transaction.size(), true, transaction.getLast());
         }
     }
 

@@ -253,7 +253,7 @@ final class MessageLedger {
         Message message = new Message(text, destination, dueMs, group, stored, owedTo);
         messages.put(text, message);
         if (!group.isEmpty()) {
-            groups.computeIfAbsent(destination + " " + group, key -> new ArrayList<>())
+            groups.computeIfAbsent(destination + " " + group, _ -> new ArrayList<>())
                     .add(message);
         }
         return message;

@@ -57,8 +57,8 @@ class ResumeOverQuotaTest {
 
         List<NioBuffer> frames = resumeConsumer(socket, 3);
 
-        DisconnectDecoder disconnect = new DisconnectDecoder()
-                .wrapAndApplyHeader(frames.get(frames.size() - 1), 0, new MessageHeaderDecoder());
+        DisconnectDecoder disconnect =
+                new DisconnectDecoder().wrapAndApplyHeader(frames.getLast(), 0, new MessageHeaderDecoder());
         assertEquals(ErrorCode.TOO_MANY_CONNECTIONS, ErrorCode.of(disconnect.code()));
         String reason = disconnect.reason();
         assertTrue(reason.contains("quota=" + quota + " used=2 limit=1"), reason);

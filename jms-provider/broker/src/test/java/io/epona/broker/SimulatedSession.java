@@ -222,7 +222,7 @@ final class SimulatedSession {
         TreeMap<Long, List<Long>> settled = new TreeMap<>();
         held.forEach((id, each) -> {
             if (each.settledBy() != 0) {
-                settled.computeIfAbsent(each.settledBy(), key -> new ArrayList<>())
+                settled.computeIfAbsent(each.settledBy(), _ -> new ArrayList<>())
                         .add(id);
             }
         });

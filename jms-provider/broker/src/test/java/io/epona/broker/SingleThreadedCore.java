@@ -69,7 +69,7 @@ public final class SingleThreadedCore implements BrokerEventLoop, DurabilityList
                 destinations,
                 users,
                 CoreSettings.XaSettings.DEFAULT);
-        core = new BrokerCore(settings, recovery -> faults.apply(new VolatileJournal(this)), this, this::time);
+        core = new BrokerCore(settings, _ -> faults.apply(new VolatileJournal(this)), this, this::time);
         core.start();
     }
 

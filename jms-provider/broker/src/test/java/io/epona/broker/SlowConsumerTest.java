@@ -53,7 +53,7 @@ class SlowConsumerTest {
                 .toList();
 
         assertEquals(1, events.size(), events::toString);
-        assertEquals("queue://orders", events.get(0).getString("destination"));
-        assertEquals(1, events.get(0).getLong("unacknowledged"));
+        assertEquals("queue://orders", events.getFirst().getString("destination"));
+        assertEquals(1, events.getFirst().getLong("unacknowledged"));
     }
 }

@@ -53,7 +53,7 @@ class WireLimitsTest {
     }
 
     private static NioBuffer last(List<NioBuffer> frames) {
-        return frames.get(frames.size() - 1);
+        return frames.getLast();
     }
 
     private ResponseDecoder response() {
@@ -172,7 +172,7 @@ class WireLimitsTest {
         socket.client().browse(1, 1, 0, 0, "DLQ.q");
         assertEquals(
                 BrowsedDecoder.TEMPLATE_ID,
-                new MessageHeaderDecoder().wrap(socket.take().get(0), 0).templateId());
+                new MessageHeaderDecoder().wrap(socket.take().getFirst(), 0).templateId());
     }
 
     private void start(SingleThreadedCore.Socket client, int session, BranchStart kind, int formatId) {

@@ -51,8 +51,7 @@ final class XaSessionScript implements SessionScript {
                 && session.maySend()
                 && branch.sent().size() < MAX_SENT) {
             branch.sent().add(session.newMessage(Outcome.NO));
-            session.send(
-                    branch.sent().size(), true, branch.sent().get(branch.sent().size() - 1));
+            session.send(branch.sent().size(), true, branch.sent().getLast());
         }
     }
 

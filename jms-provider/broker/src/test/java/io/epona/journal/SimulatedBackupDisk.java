@@ -17,7 +17,7 @@ public final class SimulatedBackupDisk {
     /** Returns a list that from now on receives, before each change, what a power loss would leave. */
     public List<StorageDirectory> recordCrashes(Random random) {
         List<StorageDirectory> images = new ArrayList<>();
-        disk.beforeEachChange(count -> images.add(disk.afterCrash(SimulatedDisk.Crash.any(random))));
+        disk.beforeEachChange(_ -> images.add(disk.afterCrash(SimulatedDisk.Crash.any(random))));
         return images;
     }
 
@@ -29,9 +29,9 @@ public final class SimulatedBackupDisk {
     /** Fails one fsync of a file or of the directory, after this many others. Its data stays readable. */
     public void failFsyncAfter(int count) {
         long failing = disk.forceCount() + count + 1;
-        disk.beforeEachChange(change -> {
+        disk.beforeEachChange(_ -> {
             if (disk.forceCount() == failing) {
-                disk.beforeEachChange(later -> {});
+                disk.beforeEachChange(_ -> {});
                 disk.failNextForce(new IOException("Input/output error"));
             }
         });

@@ -58,7 +58,7 @@ public final class DemoBrokerProcess implements AutoCloseable {
 
     /** Starts the process; {@link #awaitReady} tells whether it becomes a broker. */
     public static DemoBrokerProcess start(Launch launch) throws IOException {
-        return new DemoBrokerProcess(launch, "warn", line -> {});
+        return new DemoBrokerProcess(launch, "warn", _ -> {});
     }
 
     /** Like {@link #start(Launch)}, and appends all its output, at the level INFO, to a file. */
@@ -99,7 +99,7 @@ public final class DemoBrokerProcess implements AutoCloseable {
      * @throws IOException with the process's output if it ended instead
      */
     public DemoBrokerProcess awaitReady() throws IOException, InterruptedException {
-        if (!process.out().await(lines -> ready != null, START_LIMIT_MS)) {
+        if (!process.out().await(_ -> ready != null, START_LIMIT_MS)) {
             throw new IOException("broker did not start: pid=" + pid() + " output=" + String.join(" | ", output()));
         }
         return this;
@@ -171,7 +171,7 @@ public final class DemoBrokerProcess implements AutoCloseable {
             }
             WaitTimeouts.warn("brokerExit pid=" + pid(), limitMs);
             return Optional.empty();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return Optional.empty();
         }

@@ -49,7 +49,7 @@ final class ShardedBroker implements KillableBroker {
             shard.start();
         }
         for (int shard = 1; shard < added; shard++) {
-            join(shard, line -> {});
+            join(shard, _ -> {});
         }
     }
 
@@ -89,14 +89,14 @@ final class ShardedBroker implements KillableBroker {
 
     @Override
     public String uri() {
-        return shards.get(0).uri();
+        return shards.getFirst().uri();
     }
 
     @Override
     public List<String> describe() {
         return IntStream.range(0, shards.size())
                 .mapToObj(shard -> (shard == added ? "spare " : "shard " + shard + " ")
-                        + shards.get(shard).describe().get(0))
+                        + shards.get(shard).describe().getFirst())
                 .toList();
     }
 

@@ -54,7 +54,7 @@ final class TransactedConsumer implements WorkerThread.Job {
         try {
             session.commit();
             received.settle(DeliveryOutcome.CONSUMED);
-        } catch (TransactionRolledBackException e) {
+        } catch (TransactionRolledBackException _) {
             received.settle(DeliveryOutcome.RETURNED);
         }
     }

@@ -56,7 +56,7 @@ final class TransactedProducer implements WorkerThread.Job {
         }
         try {
             session.commit();
-        } catch (TransactionRolledBackException e) {
+        } catch (TransactionRolledBackException _) {
             transaction.settle(SendOutcome.ROLLED_BACK);
             return;
         }

@@ -122,7 +122,7 @@ final class GroupSearch {
             LOGGER.warn(
                     "LDAP referral is not followed, so groups behind it grant no roles: groupBase={} referral={}",
                     base.toString(),
-                    result.getSearchReferences().get(0).getReferralURLs()[0]);
+                    result.getSearchReferences().getFirst().getReferralURLs()[0]);
         }
     }
 }

@@ -134,7 +134,7 @@ public final class LdapDirectory implements UserDirectory {
         if (entries.size() > 1) {
             throw new LoginRefusedException("several LDAP users have this name");
         }
-        return entries.isEmpty() ? null : entries.get(0);
+        return entries.isEmpty() ? null : entries.getFirst();
     }
 
     private String onlyNameOf(SearchResultEntry entry) throws LoginRefusedException {

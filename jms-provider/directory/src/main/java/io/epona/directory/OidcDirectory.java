@@ -135,7 +135,7 @@ public final class OidcDirectory implements UserDirectory {
     private static SignedJWT parse(String token) throws LoginRefusedException {
         try {
             return SignedJWT.parse(token);
-        } catch (ParseException | RuntimeException e) {
+        } catch (ParseException | RuntimeException _) {
             // The parser's message may quote the text, which may be somebody's password.
             throw new LoginRefusedException("token is not a signed JWT");
         }

@@ -40,7 +40,7 @@ record TokenClaims(Map<String, Object> claims) {
                 .filter(this::has)
                 .findFirst()
                 .or(() -> Optional.of("nonce").filter(name -> has(name) && !hasScope))
-                .or(() -> Optional.of("tid").filter(name -> isEntraWithoutClient && !hasScope));
+                .or(() -> Optional.of("tid").filter(_ -> isEntraWithoutClient && !hasScope));
     }
 
     private boolean has(String name) {

@@ -84,7 +84,7 @@ class ArchiveTest {
             broker.awaitReady();
 
             Matcher ports = Pattern.compile(", AMQP on port (\\d+), STOMP on port (\\d+), ")
-                    .matcher(broker.out().get(0));
+                    .matcher(broker.out().getFirst());
             assertTrue(ports.find(), broker.out()::toString);
             assertResponds(ports.group(1), "AMQP\3\1\0\0", "AMQP");
             assertResponds(ports.group(2), "CONNECT\naccept-version:1.2\nhost:localhost\n\n\0", "CONNECTED");

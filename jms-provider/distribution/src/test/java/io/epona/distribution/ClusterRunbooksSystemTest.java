@@ -120,7 +120,7 @@ class ClusterRunbooksSystemTest {
                 sudo systemctl start epona""".formatted(DATA));
         String find = HTTP + "/api/cluster | grep -o '" + DATA + "/diverged-[0-9]*'";
         node.await(find);
-        node.set("diverged", node.run(find).get(0));
+        node.set("diverged", node.run(find).getFirst());
         cluster.awaitHealthy();
 
         node.run(manual.block(RESCUE, 1));

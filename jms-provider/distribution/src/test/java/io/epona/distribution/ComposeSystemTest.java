@@ -95,7 +95,7 @@ class ComposeSystemTest {
         for (String address : addresses) {
             for (EponaUri.Host host : EponaUri.parse(address).hosts()) {
                 YamlNode service = services.at(host.name());
-                volumes.add(service.at("volumes").items().get(0).text("source"));
+                volumes.add(service.at("volumes").items().getFirst().text("source"));
                 assertTrue(
                         host.port() == 7667
                                 || service.at("command").items().stream()
@@ -181,7 +181,7 @@ class ComposeSystemTest {
         List<String> words = new ArrayList<>(List.of("docker-compose", "-f", path, "config"));
         words.addAll(1, List.of(options));
         return YamlNode.documents(ShellCommand.run(directory, words.toArray(new String[0])))
-                .get(0)
+                .getFirst()
                 .at("services");
     }
 }

@@ -29,7 +29,7 @@ record ContainerImage(Path home, List<String> instructions) {
     /** The words of an instruction that ends in a JSON array. */
     List<String> words(String instruction) {
         String argument = argument(instruction);
-        return YamlNode.documents(List.of(argument.substring(argument.indexOf('[')))).get(0).items().stream()
+        return YamlNode.documents(List.of(argument.substring(argument.indexOf('[')))).getFirst().items().stream()
                 .map(YamlNode::text)
                 .toList();
     }

@@ -64,7 +64,7 @@ final class DebianMachine implements AutoCloseable {
         this.host = host;
         this.address = address;
         this.ownsHost = ownsHost;
-        container = host.run(CREATE, IMAGE).get(0);
+        container = host.run(CREATE, IMAGE).getFirst();
     }
 
     /** Skips the test without root, Podman or the root file system. */

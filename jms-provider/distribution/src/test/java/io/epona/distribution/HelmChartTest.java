@@ -94,7 +94,7 @@ class HelmChartTest {
                         .map(service -> service.text("metadata", "name"))
                         .toList());
         chart.all("Service").forEach(service -> assertEquals("true", service.text("spec", "publishNotReadyAddresses")));
-        assertEquals("1", chart.all("PodDisruptionBudget").get(0).text("spec", "maxUnavailable"));
+        assertEquals("1", chart.all("PodDisruptionBudget").getFirst().text("spec", "maxUnavailable"));
         assertEquals("epona:" + BuildVersion.text(), chart.container().text("image"));
     }
 
@@ -139,7 +139,7 @@ class HelmChartTest {
                         .toList());
         for (YamlNode set : three.all("StatefulSet").subList(1, 3)) {
             YamlNode broker =
-                    set.at("spec", "template", "spec", "containers").items().get(0);
+                    set.at("spec", "template", "spec", "containers").items().getFirst();
             assertEquals("true", broker.at("env").named("EPONA_SHARD_REQUIRED").text("value"));
         }
         List<String> uris = three.all("ConfigMap").stream()
@@ -147,10 +147,10 @@ class HelmChartTest {
                 .map(map -> map.text("data", "uri"))
                 .toList();
         YamlNode join = three.all("Job")
-                .get(0)
+                .getFirst()
                 .at("spec", "template", "spec", "containers")
                 .items()
-                .get(0);
+                .getFirst();
         assertTrue(join.at("env").named("EPONA_URL").text("value").startsWith(one.uri() + "?"));
         assertEquals(uris.subList(1, 3), join.at("args").value());
     }
@@ -163,7 +163,7 @@ class HelmChartTest {
         assertEquals(2, chart.all("StatefulSet").size());
         for (YamlNode set : chart.all("StatefulSet")) {
             YamlNode pod = set.at("spec", "template", "spec");
-            YamlNode broker = pod.at("containers").items().get(0);
+            YamlNode broker = pod.at("containers").items().getFirst();
             YamlNode variables = broker.at("env");
             assertEquals(secret, variables.named("EPONA_SHARDS_USER").text("valueFrom", "secretKeyRef", "name"));
             assertEquals(secret, pod.at("volumes").named("supervisor").text("secret", "secretName"));
@@ -267,7 +267,7 @@ class HelmChartTest {
                 chart.all("StatefulSet").stream()
                         .map(set -> set.at("spec", "template", "spec", "containers")
                                 .items()
-                                .get(0))
+                                .getFirst())
                         .map(broker ->
                                 broker.at("env").named("EPONA_SITE_PARTNER").text("value"))
                         .toList());

@@ -48,7 +48,7 @@ class InstallationSystemTest {
         String start = "exec setsid --wait bash -ec \"$block\"";
         try (ShellCommand broker = machine.start(start)) {
             broker.awaitReady();
-            machine.set("PATH", machine.run("echo \"$PWD\"/epona-*/bin").get(0) + ":/usr/bin:/bin");
+            machine.set("PATH", machine.run("echo \"$PWD\"/epona-*/bin").getFirst() + ":/usr/bin:/bin");
             machine.run("epona send queue://orders <orders.txt");
             machine.run(manual.block("Backup and restore", 1));
             machine.run("kill -- -$(cat group)");

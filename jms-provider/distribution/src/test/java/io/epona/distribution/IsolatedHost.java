@@ -37,7 +37,7 @@ final class IsolatedHost implements AutoCloseable {
             assertTrue(holder.isAlive() && System.nanoTime() - startNs < LIMIT_NS, () -> "no host: " + holder.err());
             LockSupport.parkNanos(PAUSE_NS);
         }
-        cgroup = holder.out().get(0);
+        cgroup = holder.out().getFirst();
         pid = ProcessHandle.of(Long.parseLong(holder.pid()))
                 .flatMap(shell -> shell.children().findFirst())
                 .orElseThrow()

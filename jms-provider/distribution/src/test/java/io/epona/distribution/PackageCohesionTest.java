@@ -41,8 +41,8 @@ class PackageCohesionTest {
                 .importPackages("io.epona")) {
             if (!GENERATED.contains(each.getPackageName())
                     && !each.getSimpleName().equals("package-info")) {
-                Set<String> used = PACKAGES.computeIfAbsent(each.getPackageName(), name -> new TreeMap<>())
-                        .computeIfAbsent(outermost(each), name -> new TreeSet<>());
+                Set<String> used = PACKAGES.computeIfAbsent(each.getPackageName(), _ -> new TreeMap<>())
+                        .computeIfAbsent(outermost(each), _ -> new TreeSet<>());
                 for (Dependency dependency : each.getDirectDependenciesFromSelf()) {
                     JavaClass target = dependency.getTargetClass().getBaseComponentType();
                     if (target.getPackageName().equals(each.getPackageName())) {

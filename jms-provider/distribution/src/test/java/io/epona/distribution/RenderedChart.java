@@ -54,7 +54,7 @@ record RenderedChart(List<YamlNode> manifests) {
     }
 
     YamlNode statefulSet() {
-        return all("StatefulSet").get(0).at("spec");
+        return all("StatefulSet").getFirst().at("spec");
     }
 
     YamlNode pod() {
@@ -62,7 +62,7 @@ record RenderedChart(List<YamlNode> manifests) {
     }
 
     YamlNode container() {
-        return pod().at("containers").items().get(0);
+        return pod().at("containers").items().getFirst();
     }
 
     int replicas() {
@@ -70,7 +70,7 @@ record RenderedChart(List<YamlNode> manifests) {
     }
 
     String uri() {
-        return all("ConfigMap").get(0).text("data", "uri");
+        return all("ConfigMap").getFirst().text("data", "uri");
     }
 
     /** The number of a named port of the container. */
@@ -79,7 +79,7 @@ record RenderedChart(List<YamlNode> manifests) {
     }
 
     String podName(int index) {
-        return all("StatefulSet").get(0).text("metadata", "name") + "-" + index;
+        return all("StatefulSet").getFirst().text("metadata", "name") + "-" + index;
     }
 
     /** The DNS name of the Service that selects one pod. */
@@ -92,14 +92,14 @@ record RenderedChart(List<YamlNode> manifests) {
                 .filter(service -> service.at("spec", "selector").texts().equals(labels))
                 .toList();
         assertEquals(1, services.size(), labels::toString);
-        YamlNode port = services.get(0).at("spec", "ports").items().get(0);
+        YamlNode port = services.getFirst().at("spec", "ports").items().getFirst();
         assertEquals(port(port.text("targetPort")), port.text("port"), "the sandbox does not translate ports");
-        return services.get(0).text("metadata", "name") + ".messaging.svc";
+        return services.getFirst().text("metadata", "name") + ".messaging.svc";
     }
 
     /** The template of the pod that joins the shards. */
     YamlNode joinPod() {
-        return all("Job").get(0).at("spec", "template");
+        return all("Job").getFirst().at("spec", "template");
     }
 
     /**

@@ -163,7 +163,7 @@ final class SandboxRelease implements AutoCloseable {
             sandbox.await(
                     () -> Files.readString(program)
                             .strip()
-                            .equals(pod.spec().command().get(0)),
+                            .equals(pod.spec().command().getFirst()),
                     "container runs");
         }
     }
@@ -179,7 +179,7 @@ final class SandboxRelease implements AutoCloseable {
         String port = chart.port(spec.text("httpGet", "port"));
         List<String> response =
                 sandbox.get(pod(index), port, spec.text("httpGet", "path"), spec.text("timeoutSeconds"));
-        return response.get(response.size() - 1).equals("200");
+        return response.getLast().equals("200");
     }
 
     void awaitReady() throws Exception {

@@ -152,6 +152,6 @@ class SystemdServiceSystemTest {
     }
 
     private String property(String name) throws Exception {
-        return machine.run("systemctl show -P " + name + " epona").get(0);
+        return machine.run("systemctl show -P " + name + " epona").getFirst();
     }
 }

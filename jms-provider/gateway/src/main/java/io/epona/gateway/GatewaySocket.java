@@ -302,10 +302,10 @@ public final class GatewaySocket {
             handler.onEnded(error);
         } finally {
             channel.config().setAutoRead(true);
-            channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> shutDownOutput());
+            channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> shutDownOutput());
             // After an orderly close, a slow client may have yet to read messages that are already acknowledged.
             setDeadline(error == null ? CLOSE_TIMEOUT_MS : LINGER_MS, this::drop);
-            channel.closeFuture().addListener(closed -> {
+            channel.closeFuture().addListener(_ -> {
                 setDeadline(0, null);
                 budget.remove(meter.account());
             });

@@ -21,7 +21,7 @@ final class NioSocketOptions {
         try (SocketChannel unconnected = SocketChannel.open()) {
             return unconnected.supportedOptions().stream()
                     .collect(Collectors.toUnmodifiableMap(SocketOption::name, option -> option));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Map.of();
         }
     }

@@ -57,7 +57,7 @@ final class SocketMeter implements Peer {
         applyReading();
         if (!isAwaitingDrain && !core().hasEnded() && unsentOutput() > 0) {
             isAwaitingDrain = true;
-            channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> {
+            channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> {
                 isAwaitingDrain = false;
                 socket.requestFlush();
             });

@@ -64,6 +64,6 @@ final class TcpKeepAlive {
         };
         Future<?> timer =
                 channel.eventLoop().scheduleWithFixedDelay(check, timeoutMs, intervalMs, TimeUnit.MILLISECONDS);
-        channel.closeFuture().addListener(closed -> timer.cancel(false));
+        channel.closeFuture().addListener(_ -> timer.cancel(false));
     }
 }

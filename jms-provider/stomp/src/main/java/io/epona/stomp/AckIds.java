@@ -75,7 +75,7 @@ final class AckIds {
         }
         byAckId.put(entry.ackId(), entry);
         if (entry.messageId() != null) {
-            byMessageId.computeIfAbsent(messageId, any -> new ArrayList<>(1)).add(entry);
+            byMessageId.computeIfAbsent(messageId, _ -> new ArrayList<>(1)).add(entry);
         }
         heldBytes += entry.bytes();
         return entry.ackId();
@@ -94,7 +94,7 @@ final class AckIds {
         Entry entry = byAckId.remove(ackId);
         heldBytes -= entry.bytes();
         if (entry.messageId() != null) {
-            byMessageId.compute(entry.messageId(), (id, entries) -> {
+            byMessageId.compute(entry.messageId(), (_, entries) -> {
                 entries.remove(entry);
                 return entries.isEmpty() ? null : entries;
             });

@@ -119,7 +119,7 @@ class BackpressureTest {
         }
 
         // Each has a job, and is still connected. The last has only one at a time, until the others have left.
-        RawClient last = workers.remove(workers.size() - 1);
+        RawClient last = workers.removeLast();
         RawClient.Reply job = jobs.get(workers.size());
         job = last.post("ACK", "id:" + job.header("ack")).message("job");
         for (RawClient worker : workers) {

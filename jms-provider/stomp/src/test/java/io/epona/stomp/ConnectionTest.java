@@ -264,7 +264,7 @@ class ConnectionTest {
             producer.write(StandardCharsets.UTF_8.encode(frame("CONNECT", "", TestBroker.LOGIN)));
             producer.configureBlocking(false).register(selector, SelectionKey.OP_WRITE);
             // A stall that is only a slow broker ends this loop early, and the test still passes.
-            while (selector.select(key -> {}, 200) > 0) {
+            while (selector.select(_ -> {}, 200) > 0) {
                 producer.write(send);
                 if (!send.hasRemaining()) {
                     send.rewind();

@@ -75,7 +75,7 @@ class LateAcknowledgementTest {
 
         second.post("ACK", late).call("DISCONNECT");
 
-        assertEquals("untouched", BROKER.drain().get(0));
+        assertEquals("untouched", BROKER.drain().getFirst());
     }
 
     @ParameterizedTest

@@ -169,9 +169,7 @@ class WebSocketTest {
                 new GatewaySettings(address, null, false, 10, 1 << 20, 1 << 10, List.of(), IdleTimeouts.DEFAULT);
         // A handshake that never ends needs only the platform.
         GatewayHost host = (GatewayHost) Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {GatewayHost.class},
-                (proxy, method, none) -> GatewayPlatform.SYSTEM);
+                getClass().getClassLoader(), new Class<?>[] {GatewayHost.class}, (_, _, _) -> GatewayPlatform.SYSTEM);
         try (GatewayServer server = GatewayServer.start("stomp", host, settings, WebSocketTest::withShortDeadline);
                 RawClient client = new RawClient(server.port())) {
             String replies =

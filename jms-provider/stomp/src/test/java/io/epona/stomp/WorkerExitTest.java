@@ -94,7 +94,7 @@ class WorkerExitTest {
         BROKER.fill("poison", "good");
         for (int incarnation = 0; incarnation < MAX_DELIVERIES; incarnation++) {
             RawClient worker = BROKER.connect();
-            Reply poison = prefetch(worker, "poison", "good").get(0);
+            Reply poison = prefetch(worker, "poison", "good").getFirst();
             worker.call("BEGIN", "transaction:t").call("ACK", id(poison), "transaction:t");
             exit.of(worker);
             if (exit == Exit.UNSUBSCRIBE) {
@@ -132,7 +132,7 @@ class WorkerExitTest {
             Reply job = prefetch(
                             worker,
                             List.of(jobs).subList(incarnation, jobs.length).toArray(String[]::new))
-                    .get(0);
+                    .getFirst();
             assertTrue(Integer.parseInt(job.header("JMSXDeliveryCount")) <= 2);
             worker.call("ACK", id(job));
             exit.of(worker);

@@ -58,7 +58,7 @@ public final class BackgroundIoLimiter {
         int cost = (int) Math.min(MAX_REQUEST_LENGTH, length * (isVolumeBusy.getAsBoolean() ? 2L : 1L));
         try {
             return freeBytes.tryAcquire(cost, maxWaitMs, TimeUnit.MILLISECONDS) ? cost : 0;
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return 0;
         }

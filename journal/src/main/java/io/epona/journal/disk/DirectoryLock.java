@@ -73,7 +73,7 @@ public final class DirectoryLock implements Closeable {
         try {
             return Files.readString(directory.resolve(PID_FILE), StandardCharsets.US_ASCII)
                     .strip();
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             // The owner locks first and writes its pid second.
             return "unknown";
         }

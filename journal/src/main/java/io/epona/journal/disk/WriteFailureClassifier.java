@@ -162,7 +162,7 @@ public final class WriteFailureClassifier {
                 directory.delete(PROBE_FILE);
             }
             return true;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

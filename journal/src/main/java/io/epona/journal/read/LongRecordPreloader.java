@@ -52,7 +52,7 @@ public final class LongRecordPreloader {
     public boolean fetch(long segmentBase, long position, int length) {
         long nowNs = nanoTime.getAsLong();
         byPosition.values().removeIf(each -> each.isDone() && nowNs - each.lastReadNs > KEPT_NS);
-        Preload preload = byPosition.computeIfAbsent(position, key -> start(segmentBase, position, length));
+        Preload preload = byPosition.computeIfAbsent(position, _ -> start(segmentBase, position, length));
         return preload.isDone() || reads.await(preload.slices.element());
     }
 

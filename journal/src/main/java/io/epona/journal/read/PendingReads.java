@@ -87,7 +87,7 @@ public final class PendingReads {
         if (!isClosed && isPollScheduled.compareAndSet(false, true)) {
             try {
                 owner.execute(this::poll);
-            } catch (RejectedExecutionException e) {
+            } catch (RejectedExecutionException _) {
                 // The owner has stopped, so nobody waits any more.
                 isClosed = true;
             }

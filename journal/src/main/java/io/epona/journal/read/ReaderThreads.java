@@ -73,7 +73,7 @@ public final class ReaderThreads implements ReadExecutor {
         threads.shutdown();
         try {
             threads.awaitTermination(CLOSE_TIMEOUT_S, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -4,7 +4,7 @@ import java.util.function.LongConsumer;
 
 /** The one place through which every reader of an open journal's files reports damage. */
 public final class JournalDamageMonitor {
-    private volatile LongConsumer listener = position -> {};
+    private volatile LongConsumer listener = _ -> {};
     private String firstDamage;
     private String firstLatentDamage;
 

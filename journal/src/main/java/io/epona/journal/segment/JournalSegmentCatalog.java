@@ -187,7 +187,7 @@ public final class JournalSegmentCatalog implements Closeable {
         int start = destination.position();
         try {
             return file(index).file.read(offset, destination);
-        } catch (ClosedChannelException e) {
+        } catch (ClosedChannelException _) {
             // An interrupt of the owner's thread closed the channel. The owner still needs the file, so reopen it.
             boolean wasInterrupted = Thread.interrupted();
             close(slot(index));

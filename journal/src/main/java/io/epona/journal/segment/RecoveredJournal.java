@@ -21,6 +21,6 @@ public record RecoveredJournal(
         List<SpareSegmentPool.Spare> spares,
         boolean isWholeFileLeft) {
     public SegmentHeader newest() {
-        return segments.get(segments.size() - 1);
+        return segments.getLast();
     }
 }

@@ -52,7 +52,7 @@ class DurableFileOperationsTest {
             }
         });
         foreign.create(root.resolve("a/b"));
-        DurableFileOperations broken = new DurableFileOperations(directory -> {
+        DurableFileOperations broken = new DurableFileOperations(_ -> {
             throw new IOException("Input/output error");
         });
 

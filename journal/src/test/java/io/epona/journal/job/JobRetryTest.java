@@ -63,7 +63,7 @@ class JobRetryTest {
     void shouldStayPausedUntilItsTimerRuns() {
         List<Runnable> timers = new ArrayList<>();
 
-        retry.pauseAfter(ERROR, (delayMs, task) -> timers.add(task));
+        retry.pauseAfter(ERROR, (_, task) -> timers.add(task));
         assertTrue(retry.isPaused());
         timers.forEach(Runnable::run);
 

@@ -114,7 +114,7 @@ public final class Testbed implements AutoCloseable {
     private static Path downloadDriver() throws ProviderException {
         String name = "postgresql-" + DRIVER_VERSION;
         List<String> driver = List.of("org.postgresql:postgresql:" + DRIVER_VERSION);
-        return new MavenArtifactDownloader(name, driver).files().get(0).resolveSibling(name + ".jar");
+        return new MavenArtifactDownloader(name, driver).files().getFirst().resolveSibling(name + ".jar");
     }
 
     ApplicationArchive application() {
@@ -180,7 +180,7 @@ public final class Testbed implements AutoCloseable {
             }
         }
         if (!failures.isEmpty()) {
-            throw new IllegalStateException("cannot stop the servers: problems=" + failures, failures.get(0));
+            throw new IllegalStateException("cannot stop the servers: problems=" + failures, failures.getFirst());
         }
     }
 }

@@ -114,7 +114,7 @@ public final class TopicBacklogBenchmark {
 
     private long cpuUs() {
         return TimeUnit.NANOSECONDS.toMicros(broker.processes()
-                .get(0)
+                .getFirst()
                 .info()
                 .totalCpuDuration()
                 .orElseThrow()

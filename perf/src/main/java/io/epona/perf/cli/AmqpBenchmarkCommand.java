@@ -133,7 +133,7 @@ final class AmqpBenchmarkCommand implements Callable<Integer> {
                 int port = URI.create(target.broker().orElseThrow().factory().url())
                         .getPort();
                 comparison.measureIdle(
-                        name, port, connections, target.processes().get(0), isJvm);
+                        name, port, connections, target.processes().getFirst(), isJvm);
             }
         }
     }

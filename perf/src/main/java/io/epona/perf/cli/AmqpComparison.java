@@ -119,14 +119,14 @@ final class AmqpComparison {
 
     /** Records that a provider has no figures for a part, and lets the others run. */
     void onFailed(String provider, Exception cause) {
-        cells.computeIfAbsent(provider, name -> new HashMap<>());
+        cells.computeIfAbsent(provider, _ -> new HashMap<>());
         notes.add(provider + " was not measured completely: "
                 + (cause.getMessage() == null ? cause : cause.getMessage()));
         exitCode = exitCode == PerfExitCode.DONE ? PerfExitCode.FAILED : exitCode;
     }
 
     private void put(String provider, String row, String figure) {
-        cells.computeIfAbsent(provider, name -> new HashMap<>()).put(row, figure);
+        cells.computeIfAbsent(provider, _ -> new HashMap<>()).put(row, figure);
     }
 
     int exitCode() {

@@ -122,7 +122,7 @@ final class BenchmarkRunner {
                     "the client lacks a call; if it has no asynchronous sends, use --window 0: problem="
                             + e.getMessage(),
                     e);
-        } catch (JMSException | JMSRuntimeException | ExecutionException | TimeoutException e) {
+        } catch (JMSException | JMSRuntimeException | ExecutionException | TimeoutException _) {
             // The provider may lack transactions. The measurement meets any other cause too, and reports it.
             return false;
         }
@@ -196,7 +196,7 @@ final class BenchmarkRunner {
                 try {
                     last = target.broker().get().usage();
                     first = first == null || tick.stage() == Stage.WARM_UP ? last : first;
-                } catch (IOException e) {
+                } catch (IOException _) {
                     // The broker has exited. Its clients fail, and the verification reports that.
                     last = null;
                     first = null;

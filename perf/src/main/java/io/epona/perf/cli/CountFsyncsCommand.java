@@ -51,7 +51,7 @@ final class CountFsyncsCommand implements Callable<Integer> {
                 for (ProcessHandle node : opened.processes()) {
                     traces.add(FsyncSyscallCounter.start(node.pid(), target.data()));
                 }
-                outcome = new LoadMeasurement(opened.driver(work), work, number, opened.processes(), tick -> {}).run();
+                outcome = new LoadMeasurement(opened.driver(work), work, number, opened.processes(), _ -> {}).run();
                 for (int node = 0; node < traces.size(); node++) {
                     addCalls(
                             table,

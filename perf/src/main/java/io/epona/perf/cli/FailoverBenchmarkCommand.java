@@ -114,7 +114,7 @@ final class FailoverBenchmarkCommand implements Callable<Integer> {
                 LeaderKiller killer = new LeaderKiller(broker);
                 BenchmarkResult result = measurement.run(work, opened.name(), List.of(killer::onTick));
                 done.add(new Round(killer.sentPerS, result));
-                show(done.get(done.size() - 1));
+                show(done.getLast());
                 if (!result.deliveryCheck().isGood()) {
                     return PerfExitCode.NOT_VERIFIED;
                 }
@@ -196,7 +196,7 @@ final class FailoverBenchmarkCommand implements Callable<Integer> {
     private static String median(List<Double> valuesNs) {
         List<Double> sorted = valuesNs.stream().sorted().toList();
         double sum = sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2);
-        return NumberFormat.ms(sum / 2) + " ms (" + NumberFormat.ms(sorted.get(0)) + " to "
-                + NumberFormat.ms(sorted.get(sorted.size() - 1)) + ")";
+        return NumberFormat.ms(sum / 2) + " ms (" + NumberFormat.ms(sorted.getFirst()) + " to "
+                + NumberFormat.ms(sorted.getLast()) + ")";
     }
 }

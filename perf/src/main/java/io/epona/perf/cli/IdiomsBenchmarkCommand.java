@@ -143,9 +143,9 @@ final class IdiomsBenchmarkCommand implements Callable<Integer> {
     private void omitUnavailableDefaultPeer() {
         if (!spec.commandLine().getParseResult().hasMatchedOption("--peers")) {
             try {
-                PresetRegistry.named(peers.get(0)).jars();
+                PresetRegistry.named(peers.getFirst()).jars();
             } catch (ProviderException e) {
-                print(spec.commandLine().getErr(), "measuring without " + peers.get(0) + ": " + e.getMessage());
+                print(spec.commandLine().getErr(), "measuring without " + peers.getFirst() + ": " + e.getMessage());
                 peers = List.of("none");
             }
         }
@@ -159,7 +159,7 @@ final class IdiomsBenchmarkCommand implements Callable<Integer> {
         List<TargetOptions> contenders = new ArrayList<>(List.of(target));
         for (String peer : peers()) {
             List<String> parts = List.of(peer.split("\\?", 2));
-            contenders.add(target.peer(parts.get(0), parts.subList(1, parts.size())));
+            contenders.add(target.peer(parts.getFirst(), parts.subList(1, parts.size())));
         }
         for (TargetOptions contender : contenders) {
             ProviderPreset preset = contender.preset();
@@ -187,8 +187,8 @@ final class IdiomsBenchmarkCommand implements Callable<Integer> {
 
     private int compare(List<IdiomRow> rows, List<BenchmarkTarget> targets) throws IOException, InterruptedException {
         List<String> names = new ArrayList<>(peers());
-        names.add(0, targets.get(0).name());
-        Map<String, Object> provider = new LinkedHashMap<>(targets.get(0).describe());
+        names.add(0, targets.getFirst().name());
+        Map<String, Object> provider = new LinkedHashMap<>(targets.getFirst().describe());
         provider.put(
                 "peers", targets.stream().skip(1).map(BenchmarkTarget::describe).toList());
         IdiomReport report = new IdiomReport(names);

@@ -181,7 +181,7 @@ final class IsolationBenchmarkCommand implements Callable<Integer> {
             new CommandLine(options)
                     .parseArgs("--window", "1", "--warmup", "0", "--duration", Double.toString(warmupS));
             BenchmarkWorkload workload = options.toWorkload();
-            new LoadMeasurement(opened.driver(workload), workload, 1, List.of(), tick -> {}).run();
+            new LoadMeasurement(opened.driver(workload), workload, 1, List.of(), _ -> {}).run();
         }
     }
 }

@@ -133,7 +133,7 @@ final class LatencyBenchmarkCommand implements Callable<Integer> {
         Files.createDirectories(out);
         Files.createDirectories(data);
         if (running.isGiven()) {
-            measureRunningBrokers(presets.get(0), workload);
+            measureRunningBrokers(presets.getFirst(), workload);
         } else {
             running.requireUnused();
             measureFloor(workload);

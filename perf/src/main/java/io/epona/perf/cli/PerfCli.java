@@ -88,7 +88,7 @@ public final class PerfCli implements Runnable {
                     command.getErr().println(name + ": " + describe(e, arguments) + " (see " + name + " --help)");
                     return PerfExitCode.USAGE;
                 })
-                .setExecutionExceptionHandler((e, command, parsed) -> {
+                .setExecutionExceptionHandler((e, command, _) -> {
                     command.getErr().println("perf: " + Secrets.hide(FileErrors.describe(e)));
                     return e instanceof PerfCommandException known ? known.exitCode() : PerfExitCode.FAILED;
                 });

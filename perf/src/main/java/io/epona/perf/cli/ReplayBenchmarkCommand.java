@@ -89,7 +89,7 @@ final class ReplayBenchmarkCommand implements Callable<Integer> {
             DestinationPreloader.fill(
                     connector,
                     session -> session.createTopic(TOPIC),
-                    (session, number) -> {
+                    (session, _) -> {
                         BytesMessage message = session.createBytesMessage();
                         message.writeBytes(body);
                         return message;
@@ -125,7 +125,7 @@ final class ReplayBenchmarkCommand implements Callable<Integer> {
                         Math.round(warmupS * MS_PER_S), Math.round(durationS * MS_PER_S), 0, false, DRAIN_MS),
                 false,
                 0);
-        return new LoadMeasurement(new JmsBenchmarkDriver(connector::connect), workload, number, List.of(), tick -> {})
+        return new LoadMeasurement(new JmsBenchmarkDriver(connector::connect), workload, number, List.of(), _ -> {})
                 .run();
     }
 

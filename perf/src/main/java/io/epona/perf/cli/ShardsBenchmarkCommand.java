@@ -232,7 +232,7 @@ final class ShardsBenchmarkCommand implements Callable<Integer> {
         }
 
         void measure(Section section, String name, String options) throws Exception {
-            measure(section, name, options, tick -> {});
+            measure(section, name, options, _ -> {});
         }
 
         private void measure(Section section, String name, String options, BenchmarkProgressListener listener)

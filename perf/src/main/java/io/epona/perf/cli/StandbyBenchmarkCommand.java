@@ -108,10 +108,10 @@ final class StandbyBenchmarkCommand implements Callable<Integer> {
                 BenchmarkTarget primary = BenchmarkTarget.start(sites, data);
                 SiteLagReader lag =
                         new SiteLagReader(primary.broker().orElseThrow().factory())) {
-            double rate = run(alone, unlimited, tick -> {}).throughput().receivedPerS() / 2;
+            double rate = run(alone, unlimited, _ -> {}).throughput().receivedPerS() / 2;
             figures.put("half of the maximum rate, messages/s", rate);
             // Warms up the primary and its standby.
-            run(primary, workload(rate, 3 * durationS), tick -> {});
+            run(primary, workload(rate, 3 * durationS), _ -> {});
             compareLatency(alone, primary, lag, workload(rate, durationS / 4));
             measureTraffic(sites, primary, lag);
             measureSwitchover(sites, primary);
@@ -127,7 +127,7 @@ final class StandbyBenchmarkCommand implements Callable<Integer> {
         List<LatencySummary> with = new ArrayList<>();
         for (int round = 0; round < rounds; round++) {
             awaitCaughtUp(lag);
-            without.add(sendsOf(run(alone, workload, tick -> {})));
+            without.add(sendsOf(run(alone, workload, _ -> {})));
             AtomicBoolean isMeasuring = new AtomicBoolean();
             FutureTask<BenchmarkResult> running =
                     start(() -> run(primary, workload, tick -> isMeasuring.set(tick.stage() == Stage.MEASURING)));
@@ -166,7 +166,7 @@ final class StandbyBenchmarkCommand implements Callable<Integer> {
         DestinationPreloader.fill(
                 primary.connector(false),
                 session -> session.createQueue("perf_queued"),
-                (session, number) -> {
+                (session, _) -> {
                     BytesMessage message = session.createBytesMessage();
                     message.writeBytes(new byte[BODY_LENGTH]);
                     return message;
@@ -186,7 +186,7 @@ final class StandbyBenchmarkCommand implements Callable<Integer> {
             run(
                     primary,
                     WorkloadOptions.parse("--window 1024 --warmup 0 --duration 3600 --messages " + backlog),
-                    tick -> {});
+                    _ -> {});
             awaitCaughtUp(lag);
         }
         return (double) (sites.shippedBytes() - before) / count;
@@ -200,7 +200,7 @@ final class StandbyBenchmarkCommand implements Callable<Integer> {
         AtomicBoolean isStarted = new AtomicBoolean();
         long longestNs = 0;
         while (!switchover.isDone()) {
-            BenchmarkResult result = run(primary, workload(SWITCHOVER_RATE, 0), tick -> {
+            BenchmarkResult result = run(primary, workload(SWITCHOVER_RATE, 0), _ -> {
                 if (!isStarted.getAndSet(true)) {
                     new Thread(switchover, "perf-switchover").start();
                 }

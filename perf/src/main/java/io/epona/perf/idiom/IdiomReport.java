@@ -18,7 +18,7 @@ public final class IdiomReport {
     /** @param providers the names of the columns */
     public IdiomReport(List<String> providers) {
         this.providers = List.copyOf(providers);
-        List<String> heads = new ArrayList<>(List.of("per second", providers.get(0)));
+        List<String> heads = new ArrayList<>(List.of("per second", providers.getFirst()));
         providers.stream().skip(1).forEach(peer -> heads.addAll(List.of(peer, "lead")));
         table = new TextTable(heads.toArray(String[]::new));
     }
@@ -26,7 +26,7 @@ public final class IdiomReport {
     /** Adds a result for each provider, and returns the row as a line of text. */
     public String add(IdiomRow row, List<IdiomResult> results) {
         List<String> cells = new ArrayList<>(List.of(row.id()));
-        double first = results.get(0).spread().median();
+        double first = results.getFirst().spread().median();
         for (int i = 0; i < results.size(); i++) {
             IdiomResult result = results.get(i);
             cells.add(result.text());

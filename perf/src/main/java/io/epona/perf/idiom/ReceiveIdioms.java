@@ -105,7 +105,7 @@ final class ReceiveIdioms {
             sessions.add(clients.session(Session.AUTO_ACKNOWLEDGE));
         }
         int count = Math.min(JOBS, clients.sizes().backlog());
-        return limitNs -> {
+        return _ -> {
             jobs.fillTo(count);
             Semaphore done = new Semaphore(0);
             List<MessageConsumer> workers = new ArrayList<>();
@@ -113,7 +113,7 @@ final class ReceiveIdioms {
             for (Session session : sessions) {
                 MessageConsumer worker = session.createConsumer(jobs.queue());
                 workers.add(worker);
-                clients.listen(worker, job -> {
+                clients.listen(worker, _ -> {
                     pause(JOB_NS);
                     done.release();
                 });
@@ -135,7 +135,7 @@ final class ReceiveIdioms {
         CountedQueue jobs = clients.newQueue(0);
         int count = Math.min(POOL_JOBS, clients.sizes().backlog());
         Random lengths = new Random(1);
-        return limitNs -> {
+        return _ -> {
             jobs.fillTo(count);
             Semaphore done = new Semaphore(0);
             long bytesBefore = clients.networkBytes();
@@ -143,7 +143,7 @@ final class ReceiveIdioms {
             try (Connection connection = clients.connections().connect()) {
                 for (int i = 0; i < POOL_SIZE; i++) {
                     Session session = IdiomClients.session(connection, Session.AUTO_ACKNOWLEDGE);
-                    clients.listen(session.createConsumer(jobs.queue()), job -> {
+                    clients.listen(session.createConsumer(jobs.queue()), _ -> {
                         pause(lengths.nextLong(JOB_NS));
                         done.release();
                     });

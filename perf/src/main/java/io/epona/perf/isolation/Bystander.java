@@ -78,7 +78,7 @@ final class Bystander {
             if (body.readLong() == phase.startNs()) {
                 phase.onReceived(body.readInt());
             }
-        } catch (JMSException e) {
+        } catch (JMSException _) {
             // The message stays incomplete, which the phase reports.
         }
     }

@@ -39,7 +39,7 @@ final class CatchUpDisturbance implements Disturbance {
         DestinationPreloader.fill(
                 clients::connect,
                 session -> session.createTopic(prefix + ".backlog"),
-                (session, number) -> IsolationClients.message(session, SIZE),
+                (session, _) -> IsolationClients.message(session, SIZE),
                 backlog,
                 0);
         Connection connection = clients.connect();
@@ -50,7 +50,7 @@ final class CatchUpDisturbance implements Disturbance {
     public void run() throws JMSException {
         subscriber
                 .createSharedDurableConsumer(subscriber.createTopic(prefix + ".#"), prefix)
-                .setMessageListener(message -> received.incrementAndGet());
+                .setMessageListener(_ -> received.incrementAndGet());
     }
 
     @Override

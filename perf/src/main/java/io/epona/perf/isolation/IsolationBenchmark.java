@@ -52,7 +52,7 @@ public final class IsolationBenchmark {
             return measure(disturbance, bystander, clients, sender, threads);
         } catch (ExecutionException e) {
             return IsolationResult.failed("preparation failed: " + e.getCause());
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             return IsolationResult.failed("preparation timed out: waitedS=" + PREPARE_TIMEOUT_S);
         } finally {
             sender.shutdownNow();
@@ -68,8 +68,8 @@ public final class IsolationBenchmark {
             ExecutorService sender,
             ExecutorService threads)
             throws InterruptedException {
-        runPhase(bystander, sender, durationS * SETTLE_SHARE, session -> {});
-        BystanderResult idle = runPhase(bystander, sender, durationS, session -> {});
+        runPhase(bystander, sender, durationS * SETTLE_SHARE, _ -> {});
+        BystanderResult idle = runPhase(bystander, sender, durationS, _ -> {});
         Future<?> before = sender.submit(() -> {
             disturbance.beforeSchedule(bystander.session());
             return null;
@@ -109,7 +109,7 @@ public final class IsolationBenchmark {
         try {
             task.get(waitMs, TimeUnit.MILLISECONDS);
             return null;
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             return null;
         } catch (ExecutionException e) {
             return "disturbance failed: " + e.getCause();

@@ -32,7 +32,7 @@ final class LargeFanOutDisturbance implements Disturbance {
             clients.connect(LINK)
                     .createSession()
                     .createConsumer(topic)
-                    .setMessageListener(message -> received.incrementAndGet());
+                    .setMessageListener(_ -> received.incrementAndGet());
         }
         return clients.bystanderOnQueue(clients.connect(), Bystander.RATE_PER_S);
     }

@@ -35,7 +35,7 @@ final class LargeMessageDisturbance implements Disturbance {
 
     @Override
     public void run() throws JMSException {
-        receiver.createConsumer(queue).setMessageListener(message -> received.incrementAndGet());
+        receiver.createConsumer(queue).setMessageListener(_ -> received.incrementAndGet());
     }
 
     @Override

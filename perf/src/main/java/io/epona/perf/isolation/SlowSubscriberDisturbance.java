@@ -36,7 +36,7 @@ final class SlowSubscriberDisturbance implements Disturbance {
         Topic topic = session.createTopic(clients.name("slow"));
         publisher = session.createProducer(topic);
         publisher.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
-        clients.connect().createSession().createConsumer(topic).setMessageListener(message -> {
+        clients.connect().createSession().createConsumer(topic).setMessageListener(_ -> {
             LockSupport.parkNanos(PROCESSING_NS);
             onReceived();
         });
@@ -50,7 +50,7 @@ final class SlowSubscriberDisturbance implements Disturbance {
             try {
                 publisher.send(IsolationClients.message(session, Bystander.BODY_SIZE));
                 onSendEnd(true);
-            } catch (JMSException e) {
+            } catch (JMSException _) {
                 onSendEnd(false);
                 // A publisher whose sends fail at once must not take a core from the bystander.
                 LockSupport.parkNanos(PROCESSING_NS);

@@ -96,9 +96,9 @@ public final class IdleAmqpConnections implements AutoCloseable {
                 socket.getOutputStream().write(frame(END, 0, new byte[0]));
                 await(socket, END);
                 count++;
-            } catch (SocketTimeoutException e) {
+            } catch (SocketTimeoutException _) {
                 break;
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // The broker has closed this one.
             }
             keepAlive();
@@ -112,7 +112,7 @@ public final class IdleAmqpConnections implements AutoCloseable {
             for (Socket socket : sockets) {
                 try {
                     socket.getOutputStream().write(HEARTBEAT);
-                } catch (IOException e) {
+                } catch (IOException _) {
                     // The final count leaves it out.
                 }
             }

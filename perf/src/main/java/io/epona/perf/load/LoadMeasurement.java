@@ -139,7 +139,7 @@ public final class LoadMeasurement {
     public RawMeasurements runBeside(BenchmarkDriver driver, BenchmarkWorkload quiet) throws Exception {
         MeasurementContext quietScope = new MeasurementContext(quiet, ~context.measurement());
         FutureTask<RawMeasurements> quietMeasurement =
-                new FutureTask<>(new LoadMeasurement(driver, quietScope, cpu, tick -> {}, timeline, true)::run);
+                new FutureTask<>(new LoadMeasurement(driver, quietScope, cpu, _ -> {}, timeline, true)::run);
         Thread thread = new Thread(quietMeasurement, "perf-quiet-queue");
         thread.setDaemon(true);
         thread.start();

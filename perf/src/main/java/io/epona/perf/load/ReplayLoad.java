@@ -59,7 +59,7 @@ public final class ReplayLoad implements AutoCloseable {
         Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
         long startNs = System.nanoTime();
         MessageConsumer consumer = session.createConsumer(session.createTopic(topic));
-        consumer.setMessageListener(message -> arrived.lazySet(arrived.get() + 1));
+        consumer.setMessageListener(_ -> arrived.lazySet(arrived.get() + 1));
         long seen = 0;
         long seenNs = startNs;
         while (arrived.get() < count && !isClosed) {
@@ -96,7 +96,7 @@ public final class ReplayLoad implements AutoCloseable {
         isClosed = true;
         try {
             thread.join(JOIN_LIMIT_MS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

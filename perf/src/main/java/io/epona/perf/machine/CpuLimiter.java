@@ -98,7 +98,7 @@ public final class CpuLimiter implements AutoCloseable {
             thread.join();
             signaller.getOutputStream().close();
             signaller.waitFor();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return;
         }
@@ -134,7 +134,7 @@ public final class CpuLimiter implements AutoCloseable {
         private static String readThread(Path thread) {
             try {
                 return Files.readString(thread.resolve("stat"));
-            } catch (IOException e) {
+            } catch (IOException _) {
                 return "";
             }
         }

@@ -42,7 +42,7 @@ public record CpuMeter(List<ProcessHandle> brokers) {
     private static long compilerNs(ProcessHandle process) {
         try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(process.pid()), "task"))) {
             return threads.mapToLong(CpuMeter::compilerNs).sum();
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException | UncheckedIOException _) {
             // The process has exited, or this system has no /proc.
             return 0;
         }
@@ -52,7 +52,7 @@ public record CpuMeter(List<ProcessHandle> brokers) {
         try {
             String stat = Files.readString(thread.resolve("stat"), StandardCharsets.ISO_8859_1);
             return COMPILER_THREAD.matcher(stat).find() ? ProcessResourceUsage.cpuNs(stat) : 0;
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The thread has exited.
             return 0;
         }

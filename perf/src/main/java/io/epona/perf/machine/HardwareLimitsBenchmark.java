@@ -259,7 +259,7 @@ public final class HardwareLimitsBenchmark {
                             beforeResponse.run();
                             socket.getOutputStream().write(message, 0, Math.min(length, MESSAGE_LENGTH));
                         }
-                    } catch (IOException e) {
+                    } catch (IOException _) {
                         // The measuring thread sees the closed connection and reports it.
                     }
                 },
@@ -279,7 +279,7 @@ public final class HardwareLimitsBenchmark {
                     message.clear();
                 }
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The measuring thread sees the closed channel and reports it.
         }
     }
@@ -287,7 +287,7 @@ public final class HardwareLimitsBenchmark {
     private static void join(Thread thread) {
         try {
             thread.join();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -24,7 +24,7 @@ public record MachineCpuTime(long processNs, long idleNs, long stealNs, long tot
     public static MachineCpuTime read() {
         try {
             return parse(Files.readString(Path.of("/proc/stat")));
-        } catch (IOException e) {
+        } catch (IOException _) {
             // This system has no /proc.
             return new MachineCpuTime(0, 0, 0, 0, 1);
         }

@@ -83,10 +83,10 @@ public final class MachineDescription {
                     .start();
             String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             return process.waitFor(COMMAND_LIMIT_S, TimeUnit.SECONDS) && process.exitValue() == 0 ? text.strip() : "";
-        } catch (IOException e) {
+        } catch (IOException _) {
             // Without git, the commit is unknown.
             return "";
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return "";
         }
@@ -102,7 +102,7 @@ public final class MachineDescription {
                     .map(line -> line.substring(line.indexOf(':') + 1).strip())
                     .findFirst()
                     .orElse("unknown");
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException | UncheckedIOException _) {
             return "unknown";
         }
     }
@@ -110,7 +110,7 @@ public final class MachineDescription {
     private static String firstLine(String file) {
         try {
             return Files.readString(Path.of(file)).strip();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return "unknown";
         }
     }

@@ -33,7 +33,7 @@ public final class PageCache {
     private static void evictFile(Path file) throws IOException, InterruptedException {
         try (FileChannel channel = FileChannel.open(file)) {
             channel.force(false);
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return;
         }
         Process dd = new ProcessBuilder("dd", "if=" + file, "iflag=nocache", "count=0").start();

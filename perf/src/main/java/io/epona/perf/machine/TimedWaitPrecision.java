@@ -18,7 +18,7 @@ public final class TimedWaitPrecision {
         try {
             String thread = Files.readSymbolicLink(SELF).getFileName().toString();
             Files.writeString(Path.of("/proc", thread, "timerslack_ns"), "1000");
-        } catch (IOException | UnsupportedOperationException e) {
+        } catch (IOException | UnsupportedOperationException _) {
             // Waits are then less precise, which affects both sides of a comparison equally.
         }
     }

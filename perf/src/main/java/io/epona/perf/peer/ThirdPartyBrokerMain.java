@@ -83,7 +83,7 @@ public final class ThirdPartyBrokerMain {
                 Proxy.newProxyInstance(
                         field.getType().getClassLoader(),
                         new Class<?>[] {field.getType()},
-                        (proxy, method, arguments) ->
+                        (_, method, arguments) ->
                                 method.getName().equals("start") ? null : method.invoke(service, arguments)));
     }
 
@@ -99,7 +99,7 @@ public final class ThirdPartyBrokerMain {
                         while (System.in.read() >= 0) {
                             // Discard input until end of stream.
                         }
-                    } catch (IOException e) {
+                    } catch (IOException _) {
                         // Treat a read error as end of stream.
                     }
                     Runtime.getRuntime().halt(0);

@@ -133,7 +133,7 @@ public final class BrokerProcess implements AutoCloseable {
             try (Socket socket = new Socket()) {
                 socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port + node), CONNECT_LIMIT_MS);
                 return node;
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // Try the next node.
             }
         }
@@ -174,7 +174,7 @@ public final class BrokerProcess implements AutoCloseable {
      * @return the milliseconds from the start of the new process until it accepts connections
      */
     public double restart(boolean isKilled) throws IOException, InterruptedException, ProviderException {
-        ChildProcess former = nodes.get(0);
+        ChildProcess former = nodes.getFirst();
         if (isKilled) {
             former.sendKill();
         } else {
@@ -238,7 +238,7 @@ public final class BrokerProcess implements AutoCloseable {
 
     /** The process id of the broker, or of its first node. */
     public long pid() {
-        return nodes.get(0).pid();
+        return nodes.getFirst().pid();
     }
 
     /** The directory with the broker's data and output. */
@@ -304,7 +304,7 @@ public final class BrokerProcess implements AutoCloseable {
             awaitExit(all, STOP_LIMIT_S);
             all.forEach(ChildProcess::sendKill);
             awaitExit(all, STOP_LIMIT_S);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             all.forEach(ChildProcess::sendKill);
             Thread.currentThread().interrupt();
         }

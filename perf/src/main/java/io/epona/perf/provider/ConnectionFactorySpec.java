@@ -220,7 +220,7 @@ public record ConnectionFactorySpec(
     private static Constructor<?> constructor(Class<?> type) {
         try {
             return type.getConstructor(String.class);
-        } catch (NoSuchMethodException e) {
+        } catch (NoSuchMethodException _) {
             // The caller falls back to a setter.
             return null;
         }
@@ -250,7 +250,7 @@ public record ConnectionFactorySpec(
             factory.getClass()
                     .getMethod("setProperty", String.class, String.class)
                     .invoke(factory, name, value);
-        } catch (NoSuchMethodException e) {
+        } catch (NoSuchMethodException _) {
             throw new NoSuchMethodException("neither a setter for the property nor setProperty: name=" + name);
         }
     }

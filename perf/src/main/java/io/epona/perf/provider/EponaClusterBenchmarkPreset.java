@@ -116,7 +116,7 @@ final class EponaClusterBenchmarkPreset implements ProviderPreset {
                     "--cluster-node", Integer.toString(node), "--cluster-members", hosts(port + NODES, MEMBER_PORTS)));
             commands.add(command);
         }
-        return new BrokerLaunchSpec(commands.get(0), single.settings(), commands.subList(1, NODES), "");
+        return new BrokerLaunchSpec(commands.getFirst(), single.settings(), commands.subList(1, NODES), "");
     }
 
     /** Runs {@code epona init}, and returns the settings that use its files. All nodes have the same address. */

@@ -59,7 +59,7 @@ record EponaShardsBenchmarkPreset(EponaBenchmarkPreset single, int count) implem
         for (int shard = 0; shard < count; shard++) {
             commands.add(single.command(List.of(), directory.resolve("shard" + shard), port + shard));
         }
-        return new BrokerLaunchSpec(commands.get(0), single.settings(), commands.subList(1, count), "");
+        return new BrokerLaunchSpec(commands.getFirst(), single.settings(), commands.subList(1, count), "");
     }
 
     @Override

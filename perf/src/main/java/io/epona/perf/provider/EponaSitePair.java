@@ -97,7 +97,7 @@ public final class EponaSitePair implements ProviderPreset, AutoCloseable {
             commands.add(single.with(settings)
                     .command(List.of(), (site == 0 ? directory : standbyDirectory).resolve("data"), port + site));
         }
-        return new BrokerLaunchSpec(commands.get(0), single.settings(), commands.subList(1, SITES), "");
+        return new BrokerLaunchSpec(commands.getFirst(), single.settings(), commands.subList(1, SITES), "");
     }
 
     /** Waits for the seed. */
@@ -113,7 +113,7 @@ public final class EponaSitePair implements ProviderPreset, AutoCloseable {
 
     /** The bytes that the first primary has sent to its standby. */
     public long shippedBytes() {
-        return links.get(0).bytesToClient();
+        return links.getFirst().bytesToClient();
     }
 
     private void repeatAtStandby(String command) throws ProviderException {

@@ -103,7 +103,7 @@ record KafkaBenchmarkPreset(int nodes, boolean isSynced) implements ProviderPres
             commands.add(BrokerLaunchSpec.peer(JVM, jars(), "kafka", file.toString(), CLUSTER_ID));
         }
         settings.put("jvm", JVM);
-        return new BrokerLaunchSpec(commands.get(0), settings, commands.subList(1, nodes), "");
+        return new BrokerLaunchSpec(commands.getFirst(), settings, commands.subList(1, nodes), "");
     }
 
     private Map<String, Object> settings() {

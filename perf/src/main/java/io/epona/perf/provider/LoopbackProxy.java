@@ -110,7 +110,7 @@ public final class LoopbackProxy implements AutoCloseable {
         while (!server.isClosed()) {
             try {
                 connect(server.accept());
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // Either the proxy is closed, which ends the loop, or the broker is down, which the client notices.
                 continue;
             }
@@ -150,14 +150,14 @@ public final class LoopbackProxy implements AutoCloseable {
         start(() -> {
             try {
                 line.fill(from.getInputStream());
-            } catch (IOException e) {
+            } catch (IOException _) {
                 forget(from, to);
             }
         });
         start(() -> {
             try {
                 line.drain(to.getOutputStream(), onForwarded);
-            } catch (IOException | InterruptedException e) {
+            } catch (IOException | InterruptedException _) {
                 // The connection was cut or one side closed it. Close the other side too.
             } finally {
                 forget(from, to);
@@ -178,7 +178,7 @@ public final class LoopbackProxy implements AutoCloseable {
                 out.write(buffer, 0, length);
                 onForwarded.accept(length);
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The connection was cut or one side closed it. Close the other side too.
         } finally {
             forget(from, to);

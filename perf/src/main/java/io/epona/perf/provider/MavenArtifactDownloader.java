@@ -44,7 +44,7 @@ public record MavenArtifactDownloader(String name, List<String> coordinates) {
 
     /** Returns the directory with the contents of the only file, a zip archive, unpacking it if necessary. */
     public Path unpacked() throws ProviderException {
-        Path archive = files().get(0);
+        Path archive = files().getFirst();
         Path target = cache().resolve(name).resolve("unpacked");
         Path complete = cache().resolve(name).resolve("complete-unpacked");
         try {

@@ -102,7 +102,7 @@ record RabbitMqQuorumBenchmarkPreset(int nodes, Path program) implements Provide
         List<String> portMapper = new ArrayList<>(environment);
         portMapper.add("epmd");
         return new BrokerLaunchSpec(
-                commands.get(0),
+                commands.getFirst(),
                 Map.of("version", installed.version(), "x-queue-type", "quorum"),
                 commands.subList(1, nodes),
                 "",

@@ -26,7 +26,7 @@ public final class SiteLagReader implements AutoCloseable {
         admin.getClass()
                 .getMethod("forEachRow", String.class, String.class, Consumer.class)
                 .invoke(admin, "site", "", collector);
-        return (Long) rows.get(0).get("lagMs");
+        return (Long) rows.getFirst().get("lagMs");
     }
 
     @Override

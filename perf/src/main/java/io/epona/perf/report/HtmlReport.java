@@ -14,7 +14,7 @@ public final class HtmlReport {
 
     /** Returns the page. The first result is the baseline. */
     public static String page(List<BenchmarkResult> results) {
-        HtmlPage page = new HtmlPage(results.size() == 1 ? results.get(0).label() : "Comparison");
+        HtmlPage page = new HtmlPage(results.size() == 1 ? results.getFirst().label() : "Comparison");
         ResultComparison.warnings(results).forEach(page::warning);
         results.forEach(result -> TextReport.warnings(result).forEach(page::warning));
         page.table(ResultComparison.table(results), true);

@@ -94,7 +94,7 @@ final class LatencyChart {
                 .map(point -> new double[] {x(point[0]), y(point[1])})
                 .toList();
         if (placed.size() == 1) {
-            svg.dot(placed.get(0)[0], placed.get(0)[1], SvgBuilder.colour(curve));
+            svg.dot(placed.getFirst()[0], placed.getFirst()[1], SvgBuilder.colour(curve));
         } else if (!placed.isEmpty()) {
             svg.polyline(placed, SvgBuilder.colour(curve), isEndToEnd);
         }

@@ -72,12 +72,12 @@ public final class LatencyTimePlot {
     }
 
     private static long lengthMs(List<LatencySecond> seconds) {
-        return offsetMs(seconds, seconds.get(seconds.size() - 1));
+        return offsetMs(seconds, seconds.getLast());
     }
 
     /** The wall clock may have been set back during the measurement. */
     private static long offsetMs(List<LatencySecond> seconds, LatencySecond second) {
-        return Math.max(0, second.endMs() - seconds.get(0).endMs()) + SECOND_MS;
+        return Math.max(0, second.endMs() - seconds.getFirst().endMs()) + SECOND_MS;
     }
 
     private static List<double[]> points(

@@ -24,7 +24,7 @@ public record Metric(
 
     /** A metric that is no percentile. */
     public Metric(String name, boolean isRate, ToDoubleFunction<BenchmarkResult> value) {
-        this(name, isRate, value, result -> false);
+        this(name, isRate, value, _ -> false);
     }
 
     /** All metrics that a comparison shows. */

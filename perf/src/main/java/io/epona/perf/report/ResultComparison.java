@@ -45,7 +45,7 @@ public final class ResultComparison {
     /** The table: a row for each figure that any of the results has. */
     public static TextTable table(List<BenchmarkResult> results) {
         TextTable table = emptyTable(results);
-        BenchmarkResult baseline = results.get(0);
+        BenchmarkResult baseline = results.getFirst();
         for (Metric metric : Metric.all()) {
             if (results.stream().allMatch(result -> metric.value().applyAsDouble(result) == 0)) {
                 continue;

@@ -14,9 +14,9 @@ public final class TextTable {
 
     /** Adds a row, with as many cells as there are columns. */
     public void add(List<String> cells) {
-        if (cells.size() != rows.get(0).size()) {
+        if (cells.size() != rows.getFirst().size()) {
             throw new IllegalArgumentException("cells do not fit the columns: cells=" + cells.size() + " columns="
-                    + rows.get(0).size());
+                    + rows.getFirst().size());
         }
         rows.add(List.copyOf(cells));
     }
@@ -46,7 +46,7 @@ public final class TextTable {
         StringBuilder text = new StringBuilder();
         for (List<String> row : rows) {
             text.append("| ").append(String.join(" | ", row)).append(" |\n");
-            if (row == rows.get(0)) {
+            if (row == rows.getFirst()) {
                 text.append("|---").append("|---:".repeat(row.size() - 1)).append("|\n");
             }
         }

@@ -36,7 +36,7 @@ final class ForkingPerfCommandRunner implements PerfCommandRunner {
         Files.deleteIfExists(log);
         List<String> command =
                 Jdk.javaCommand(ManagementFactory.getRuntimeMXBean().getInputArguments(), mainClass, arguments);
-        if (!arguments.get(0).equals(SeriesBenchmark.COMMAND)) {
+        if (!arguments.getFirst().equals(SeriesBenchmark.COMMAND)) {
             command.addAll(List.of("--json", json.toString()));
         }
         ChildProcess process = ChildProcess.start(new ProcessBuilder(command), log);
@@ -51,10 +51,10 @@ final class ForkingPerfCommandRunner implements PerfCommandRunner {
             running.remove(process);
         }
         return MeasuredFigures.read(
-                arguments.get(0), json, "FAILED: " + lastLine(process.out().lines()));
+                arguments.getFirst(), json, "FAILED: " + lastLine(process.out().lines()));
     }
 
     private static String lastLine(List<String> lines) {
-        return lines.isEmpty() ? "no output" : lines.get(lines.size() - 1);
+        return lines.isEmpty() ? "no output" : lines.getLast();
     }
 }

@@ -44,7 +44,7 @@ final class ProcessTimeSlicer implements AutoCloseable {
                 give(turn % count);
                 TimeUnit.MILLISECONDS.sleep(TURN_MS);
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             // Closed: stop time slicing.
         } finally {
             end();
@@ -83,7 +83,7 @@ final class ProcessTimeSlicer implements AutoCloseable {
                     .waitFor();
         } catch (IOException e) {
             throw new IllegalStateException("cannot signal processes: " + e.getMessage(), e);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -100,7 +100,7 @@ final class ProcessTimeSlicer implements AutoCloseable {
             }
             try {
                 thread.join();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
         }

@@ -34,7 +34,7 @@ record RowResult(TableRow row, Map<String, List<MeasuredFigures>> samples, List<
                 .map(MeasuredFigures::caveat)
                 .filter(caveat -> !caveat.isEmpty())
                 .toList();
-        return caveats.isEmpty() ? "" : caveats.size() + " of " + all.size() + ": " + caveats.get(0);
+        return caveats.isEmpty() ? "" : caveats.size() + " of " + all.size() + ": " + caveats.getFirst();
     }
 
     /** The distinct texts that a contender's measurements have for one of their conditions. */

@@ -39,9 +39,7 @@ final class SeriesBenchmark {
             samples.put(row, new LinkedHashMap<>());
             for (String provider : settings.providers(row)) {
                 samples.get(row).put(provider, new ArrayList<>());
-                rowsByProvider
-                        .computeIfAbsent(provider, name -> new ArrayList<>())
-                        .add(row);
+                rowsByProvider.computeIfAbsent(provider, _ -> new ArrayList<>()).add(row);
             }
         }
         List<String> order = new ArrayList<>(rowsByProvider.keySet());
@@ -89,11 +87,11 @@ final class SeriesBenchmark {
         List<String> command = settings.command(COMMAND, provider);
         command.addAll(List.of("--out", out.toString()));
         for (TableRow row : rows) {
-            List<String> options = options(row, row == rows.get(0) ? COLD_MAX_WARMUP_S : WARM_MAX_WARMUP_S);
+            List<String> options = options(row, row == rows.getFirst() ? COLD_MAX_WARMUP_S : WARM_MAX_WARMUP_S);
             command.addAll(List.of("--step", row.fileName(provider, round) + "=" + String.join(" ", options)));
             Files.deleteIfExists(out.resolve(row.fileName(provider, round) + ".json"));
         }
-        String failure = runner.run(command, out.resolve("series-" + provider + "-" + round + ".json"), process -> {})
+        String failure = runner.run(command, out.resolve("series-" + provider + "-" + round + ".json"), _ -> {})
                 .caveat();
         Map<TableRow, MeasuredFigures> measurements = new LinkedHashMap<>();
         for (TableRow row : rows) {

@@ -210,7 +210,7 @@ public final class TableBenchmark {
         if (stored.isPresent()) {
             return stored.get();
         }
-        MeasuredFigures figures = runner.run(measurement.command, file(measurement), process -> {});
+        MeasuredFigures figures = runner.run(measurement.command, file(measurement), _ -> {});
         store.put(measurement.name, measurement.command, figures);
         return figures;
     }

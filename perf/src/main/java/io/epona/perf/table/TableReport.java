@@ -101,7 +101,7 @@ final class TableReport {
                         && result.caveats(contender).isEmpty()
                         && ratePerS > 0
                         && latencyMs > 0) {
-                    lines.computeIfAbsent(contender, name -> new ArrayList<>())
+                    lines.computeIfAbsent(contender, _ -> new ArrayList<>())
                             .add(new LatencyThroughputPlot.PlotPoint(ratePerS, latencyMs));
                 }
             }
@@ -128,7 +128,7 @@ final class TableReport {
     private static void addLines(TextTable table, RowResult result, PerformanceGoal goal) {
         List<String> contenders = result.contenders();
         boolean isVariant = !result.row().variants().isEmpty();
-        String first = contenders.get(0);
+        String first = contenders.getFirst();
         String alone = switch (goal.kind()) {
             case AT_MOST -> "-";
             case SYNC_AND_ROUND_TRIP, ROUND_TRIP -> "limit";

@@ -112,7 +112,7 @@ public record TableSettings(
     /** The providers that run a row: Epona, its peers, and then its baselines, such as {@code epona-os@previous}. */
     List<String> providers(TableRow row) {
         List<String> providers = new ArrayList<>(presets(row));
-        paths.baselines.forEach(baseline -> providers.add(providers.get(0) + AT + baseline.getFileName()));
+        paths.baselines.forEach(baseline -> providers.add(providers.getFirst() + AT + baseline.getFileName()));
         return providers;
     }
 
@@ -128,7 +128,7 @@ public record TableSettings(
                     .toList();
         }
         return row.providers().stream()
-                .filter(name -> name.equals(row.providers().get(0)) || peers == null || peers.contains(name))
+                .filter(name -> name.equals(row.providers().getFirst()) || peers == null || peers.contains(name))
                 .toList();
     }
 

@@ -51,7 +51,7 @@ public final class MessageSizeDistribution {
     /** Draws the size of the next body. */
     public int next(Random random) {
         if (totalWeight == 1) {
-            return shares.get(0).next(random);
+            return shares.getFirst().next(random);
         }
         int left = random.nextInt(totalWeight);
         for (Share share : shares) {

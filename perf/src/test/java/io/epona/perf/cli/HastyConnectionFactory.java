@@ -26,7 +26,7 @@ public final class HastyConnectionFactory implements ConnectionFactory {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(),
                 new Class<?>[] {type},
-                (proxy, method, arguments) -> call(target, method, arguments)));
+                (_, method, arguments) -> call(target, method, arguments)));
     }
 
     private static Object call(Object target, Method method, Object[] arguments) throws Throwable {

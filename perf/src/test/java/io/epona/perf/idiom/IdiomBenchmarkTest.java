@@ -57,7 +57,7 @@ class IdiomBenchmarkTest {
     @EnumSource(Idiom.class)
     void shouldMeasureAndVerify(Idiom idiom) throws Exception {
         IdiomResult result =
-                measure(idiom.id(), target(EponaXAConnectionFactory.class)).get(0);
+                measure(idiom.id(), target(EponaXAConnectionFactory.class)).getFirst();
 
         assertEquals(Status.VERIFIED, result.status(), result.problem());
         assertEquals(2, result.ratesPerS().stream().filter(rate -> rate > 0).count());
@@ -70,9 +70,9 @@ class IdiomBenchmarkTest {
             IdiomBenchmark benchmark = new IdiomBenchmark(List.of(target), new IdiomSizes(5, 20, 500, 20));
 
             IdiomResult result =
-                    benchmark.measure(IdiomRow.parse("listener-pool"), 0, 0, 1).get(0);
+                    benchmark.measure(IdiomRow.parse("listener-pool"), 0, 0, 1).getFirst();
 
-            long bytes = result.bytesPerOperation().get(0);
+            long bytes = result.bytesPerOperation().getFirst();
             assertTrue(bytes > 1024 && bytes < 2 * 1024, "bytes=" + bytes);
         }
     }

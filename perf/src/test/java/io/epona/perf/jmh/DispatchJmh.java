@@ -55,7 +55,7 @@ public class DispatchJmh {
     /** Creates an index with consumers and a backlog. */
     @Setup
     public void prepare() {
-        queue = new MessageQueue(1, "orders", true, work -> {});
+        queue = new MessageQueue(1, "orders", true, _ -> {});
         for (int i = 0; i < consumers; i++) {
             QueueConsumer taker = new QueueConsumer(queue, new ConsumerDeliverySender() {
                 @Override

@@ -60,7 +60,7 @@ abstract class BrokerTest {
                         workload,
                         measurements.incrementAndGet(),
                         List.of(),
-                        tick -> {})
+                        _ -> {})
                 .run();
     }
 }

@@ -35,9 +35,9 @@ class DeliveryVerifierTest {
 
     private void use(Workloads workload) {
         verifier = new DeliveryVerifier(workload.build(), consumer -> consumer);
-        sent = verifier.streams().get(0);
-        first = verifier.receipts().get(0);
-        second = verifier.receipts().get(verifier.receipts().size() - 1);
+        sent = verifier.streams().getFirst();
+        first = verifier.receipts().getFirst();
+        second = verifier.receipts().getLast();
     }
 
     private void send(int count) {

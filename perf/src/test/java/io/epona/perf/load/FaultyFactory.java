@@ -27,7 +27,7 @@ final class FaultyFactory {
         return type.cast(Proxy.newProxyInstance(
                 FaultyFactory.class.getClassLoader(),
                 new Class<?>[] {type},
-                (proxy, method, arguments) -> call(target, method, arguments, fault)));
+                (_, method, arguments) -> call(target, method, arguments, fault)));
     }
 
     private static Object call(Object target, Method method, Object[] arguments, Fault fault) throws Throwable {

@@ -19,7 +19,7 @@ class DelayLineTest {
         ByteArrayOutputStream received = new ByteArrayOutputStream(sent.length);
         DelayLine line = new DelayLine(() -> 1_000_000);
         FutureTask<Void> draining = new FutureTask<>(() -> {
-            line.drain(received, length -> {});
+            line.drain(received, _ -> {});
             return null;
         });
         new Thread(draining).start();

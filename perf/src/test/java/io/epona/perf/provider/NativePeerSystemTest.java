@@ -70,7 +70,7 @@ class NativePeerSystemTest {
                                 workload.build(),
                                 ++number,
                                 target.processes(),
-                                tick -> {})
+                                _ -> {})
                         .run()
                         .deliveryCheck();
                 assertTrue(found.isGood() && found.received() > 0, found.text());

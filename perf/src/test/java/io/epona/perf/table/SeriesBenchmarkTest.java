@@ -37,9 +37,7 @@ class SeriesBenchmarkTest {
                 Map.of(),
                 new TableSettings.TablePaths(directory, directory, null, baselines),
                 isResumed);
-        return new TableBenchmark(
-                        settings, (arguments, json, onStarted) -> fakeMeasurement(arguments), line -> {}, null)
-                .run();
+        return new TableBenchmark(settings, (arguments, _, _) -> fakeMeasurement(arguments), _ -> {}, null).run();
     }
 
     private MeasuredFigures fakeMeasurement(List<String> arguments) throws IOException {

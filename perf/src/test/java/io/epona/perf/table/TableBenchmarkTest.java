@@ -41,7 +41,7 @@ class TableBenchmarkTest {
                 false);
         return new TableBenchmark(
                         settings,
-                        (arguments, json, onStarted) -> {
+                        (arguments, _, _) -> {
                             commands.add(arguments);
                             String provider = arguments.get(arguments.indexOf("--provider") + 1);
                             long earlier = commands.stream()
@@ -58,7 +58,7 @@ class TableBenchmarkTest {
                                             "heap per queue, bytes", value),
                                     caveat);
                         },
-                        line -> {},
+                        _ -> {},
                         () -> new PerformanceGoal.LatencyFloor(0.1, 200))
                 .run();
     }
@@ -115,7 +115,8 @@ class TableBenchmarkTest {
     void shouldTakeHalfOfTheFirstPeersRate() throws Exception {
         run(List.of("5"), 1, Map.of(), "");
 
-        assertTrue(commands.get(0).contains("peer") && !commands.get(0).contains("--rate"), commands.toString());
+        assertTrue(
+                commands.getFirst().contains("peer") && !commands.getFirst().contains("--rate"), commands.toString());
         assertTrue(
                 commands.subList(1, 4).stream()
                         .allMatch(command -> String.join(" ", command).endsWith("--rate 50")),

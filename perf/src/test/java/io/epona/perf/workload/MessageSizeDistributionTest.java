@@ -19,7 +19,7 @@ class MessageSizeDistributionTest {
     void shouldAlwaysUseAFixedSize() {
         MessageSizeDistribution sizes = MessageSizeDistribution.parse("1024");
 
-        assertTrue(IntStream.range(0, 100).allMatch(i -> sizes.next(random) == 1024));
+        assertTrue(IntStream.range(0, 100).allMatch(_ -> sizes.next(random) == 1024));
         assertEquals(1024, sizes.largest());
     }
 
@@ -61,7 +61,7 @@ class MessageSizeDistributionTest {
 
     private Map<Integer, Long> counts(MessageSizeDistribution sizes, int count) {
         return IntStream.range(0, count)
-                .mapToObj(i -> sizes.next(random))
+                .mapToObj(_ -> sizes.next(random))
                 .collect(Collectors.groupingBy(length -> length, Collectors.counting()));
     }
 }

@@ -34,7 +34,7 @@ public final class CorrectedFile {
 
     /** Replaces {@link File#list()}. An absent directory is empty. */
     public static String[] list(File directory) {
-        return list(directory, (parent, name) -> true);
+        return list(directory, (_, _) -> true);
     }
 
     /** Replaces {@link File#list(FilenameFilter)}. An absent directory is empty. */

@@ -67,7 +67,7 @@ public final class CorrectedRecordingSession extends RecordingSession {
         this.context = (CorrectedArchiveContext) context;
         this.segmentLength = segmentLength;
         log = this.context.logRecorder();
-        appender = (frames, offset, length, sessionId, termId) -> log.append(frames, offset, length);
+        appender = (frames, offset, length, _, _) -> log.append(frames, offset, length);
         stream = image;
         synced = position;
         isLog = this.context.isLog(image.subscription().streamId());

@@ -66,7 +66,7 @@ class ArtemisPurgeSystemTest extends ArtemisCoreFixture {
         String queue;
         try {
             Await.until(() -> !queuesOf(address).isEmpty(), Await.TIMEOUT_MS, () -> "no queue");
-            queue = queuesOf(address).get(0).toString();
+            queue = queuesOf(address).getFirst().toString();
         } finally {
             bridge.stop();
         }

@@ -69,7 +69,7 @@ class ArtemisSystemTest extends PeerTest {
             List<Long> duesMs = new ArrayList<>();
             admin.delayed(queue).forEach(row -> duesMs.add((Long) row.get("dueMs")));
             assertEquals(1, duesMs.size());
-            assertEquals(sentDueMs, duesMs.get(0), Await.TIMEOUT_MS);
+            assertEquals(sentDueMs, duesMs.getFirst(), Await.TIMEOUT_MS);
         }
     }
 }

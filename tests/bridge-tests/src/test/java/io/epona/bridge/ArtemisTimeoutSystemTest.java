@@ -93,7 +93,7 @@ class ArtemisTimeoutSystemTest {
         fill(queue);
         AtomicInteger sendCount = new AtomicInteger();
         CompletableFuture<Void> stopped = new CompletableFuture<>();
-        Flow flow = OpenBatchFaults.flow(source, target, queue, Guarantee.XA, (method, arguments, result) -> {
+        Flow flow = OpenBatchFaults.flow(source, target, queue, Guarantee.XA, (method, _, _) -> {
             if (method.equals("send") && sendCount.getAndIncrement() == lastSent) {
                 epona.close();
                 stopped.complete(null);
@@ -120,15 +120,14 @@ class ArtemisTimeoutSystemTest {
         CompletableFuture<Void> blocked = new CompletableFuture<>();
         CompletableFuture<Void> released = new CompletableFuture<>();
         AtomicInteger receiveCount = new AtomicInteger();
-        Provider slow =
-                OpenBatchFaults.observed(Provider.class, source, MessageProducer.class, (method, arguments, result) -> {
-                    // The flow tries the parking queue before it receives.
-                    if (method.equals("send") && receiveCount.get() > 0) {
-                        blocked.complete(null);
-                        released.join();
-                    }
-                });
-        Flow flow = OpenBatchFaults.flow(slow, target, queue, Guarantee.XA, (method, arguments, result) -> {
+        Provider slow = OpenBatchFaults.observed(Provider.class, source, MessageProducer.class, (method, _, _) -> {
+            // The flow tries the parking queue before it receives.
+            if (method.equals("send") && receiveCount.get() > 0) {
+                blocked.complete(null);
+                released.join();
+            }
+        });
+        Flow flow = OpenBatchFaults.flow(slow, target, queue, Guarantee.XA, (method, _, result) -> {
             if (method.equals("receive") && result != null) {
                 receiveCount.incrementAndGet();
             }

@@ -56,8 +56,7 @@ class ClassicBodiesSystemTest {
                         .getConstructor(String.class)
                         .newInstance(environment.get(Context.PROVIDER_URL));
                 Object wrapper = wrap(real, loader.loadClass("javax.jms.ConnectionFactory"));
-                return (Context) Proxy.newProxyInstance(
-                        loader, new Class<?>[] {Context.class}, (proxy, method, arguments) -> wrapper);
+                return (Context) Proxy.newProxyInstance(loader, new Class<?>[] {Context.class}, (_, _, _) -> wrapper);
             } catch (ReflectiveOperationException e) {
                 throw new NamingException(e.toString());
             }
@@ -67,7 +66,7 @@ class ClassicBodiesSystemTest {
             return Proxy.newProxyInstance(
                     type.getClassLoader(),
                     new Class<?>[] {type},
-                    (proxy, method, arguments) -> method.invoke(real, arguments));
+                    (_, method, arguments) -> method.invoke(real, arguments));
         }
     }
 
@@ -83,7 +82,7 @@ class ClassicBodiesSystemTest {
             boolean hasContent = type.getSimpleName().equals("Message")
                     && real.getClass().getMethod("getContent").invoke(real) != null;
             Object wrapper = Proxy.newProxyInstance(
-                    type.getClassLoader(), interfacesOf(type, hasContent), (proxy, method, arguments) -> {
+                    type.getClassLoader(), interfacesOf(type, hasContent), (_, method, arguments) -> {
                         if (arguments != null) {
                             arguments[0] = originals.getOrDefault(arguments[0], arguments[0]);
                         }

@@ -114,7 +114,7 @@ class EponaBalanceSystemTest extends BalanceTest {
             admin.pauseQueue("purged", Paused.RECEIVERS, "");
             run = CompletableFuture.supplyAsync(() -> Migrate.run(options, "queue://purged"));
             Await.until(() -> admin.queue("purged").consumers() > 0, Await.TIMEOUT_MS, run::toString);
-            admin.purge("purged", "", 4, count -> {});
+            admin.purge("purged", "", 4, _ -> {});
             admin.resumeQueue("purged");
         }
 

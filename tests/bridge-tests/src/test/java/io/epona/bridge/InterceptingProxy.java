@@ -25,7 +25,7 @@ final class InterceptingProxy implements AutoCloseable {
                     start(() -> forward(client, broker, interceptor));
                     start(() -> forward(broker, client, bytes -> bytes));
                 }
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // The proxy is closed.
             }
         });
@@ -52,7 +52,7 @@ final class InterceptingProxy implements AutoCloseable {
                 String bytes = interceptor.apply(new String(buffer, 0, count, ISO_8859_1));
                 to.getOutputStream().write(bytes.getBytes(ISO_8859_1));
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // One side has closed the connection.
         }
     }

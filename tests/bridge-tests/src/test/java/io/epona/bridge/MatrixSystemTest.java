@@ -98,7 +98,7 @@ class MatrixSystemTest {
     /** Rolls back each batch that ends with a new message, as if the bridge were killed between its two commits. */
     private static Provider losingCommits(Provider real) {
         return (Provider) Proxy.newProxyInstance(
-                Provider.class.getClassLoader(), new Class<?>[] {Provider.class}, (proxy, method, arguments) -> {
+                Provider.class.getClassLoader(), new Class<?>[] {Provider.class}, (_, method, arguments) -> {
                     try {
                         Object result = method.invoke(real, arguments);
                         return method.getName().equals("consume")
@@ -157,7 +157,7 @@ class MatrixSystemTest {
         String queue = guarantee.name() + ".queue";
         String topic = guarantee.name() + ".topic";
         List<String> flows = new ArrayList<>(List.of("topic://" + topic + "=queue://" + topic, "queue://" + queue));
-        subscribe(pair, FlowEnds.parse(flows.get(0)));
+        subscribe(pair, FlowEnds.parse(flows.getFirst()));
         if (peer == Peer.ARTEMIS) {
             try (JMSContext context = pair.peerFactory().createContext()) {
                 context.createSharedDurableConsumer(context.createTopic(topic), guarantee.name());

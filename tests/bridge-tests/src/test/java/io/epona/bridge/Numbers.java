@@ -45,7 +45,7 @@ public final class Numbers {
         try (QueueBrowser browser = session.createBrowser(session.createQueue(queue))) {
             Enumeration<?> messages = browser.getEnumeration();
             return Collections.list(messages).size();
-        } catch (InvalidDestinationException e) {
+        } catch (InvalidDestinationException _) {
             // Artemis deletes an empty queue that it has created automatically, even just after createBrowser.
             return 0;
         }

@@ -61,7 +61,7 @@ final class OpenBatchFaults {
     /** @param part the type of the results that are observed too */
     static <T> T observed(Class<T> type, Object real, Class<?> part, Observer observer) {
         return type.cast(Proxy.newProxyInstance(
-                OpenBatchFaults.class.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+                OpenBatchFaults.class.getClassLoader(), new Class<?>[] {type}, (_, method, arguments) -> {
                     Object result;
                     try {
                         result = method.invoke(real, arguments);

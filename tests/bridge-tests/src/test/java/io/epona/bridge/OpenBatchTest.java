@@ -59,7 +59,7 @@ class OpenBatchTest {
     void shouldSendEachMessageBeforeItReceivesTheNext() throws Exception {
         Numbers.send(factory(east), "plain", 0, COUNT);
         List<String> calls = new CopyOnWriteArrayList<>();
-        Flow flow = flow("plain", Guarantee.XA, (method, arguments, result) -> {
+        Flow flow = flow("plain", Guarantee.XA, (method, _, result) -> {
             if (method.equals("receive") && result != null || method.equals("send")) {
                 calls.add(method);
             }

@@ -177,7 +177,7 @@ class ReturningMessageTest {
         DestinationSettings.Rule rule = DestinationSettings.DEFAULT
                 .with("orders", DestinationSettings.DEFAULT.policy("orders"))
                 .rules()
-                .get(0);
+                .getFirst();
         return DestinationSettings.DEFAULT.with(new DestinationSettings.Rule(
                 rule.pattern(), rule.policy(), rule.limits(), rule.retention(), rule.tracking(), detection));
     }

@@ -98,7 +98,7 @@ class SameAddressTest {
         Provider connecting = failing == null ? real : new FaultyProvider(real, failing);
         ProviderSettings shown = settings(broker == central ? "epona://central" : "epona://127.0.0.1:7690");
         return (Provider) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {Provider.class}, (proxy, method, arguments) -> {
+                getClass().getClassLoader(), new Class<?>[] {Provider.class}, (_, method, arguments) -> {
                     String name = method.getName();
                     if (name.equals("connect") && isDead.getAsBoolean()) {
                         throw new JMSException("killed");

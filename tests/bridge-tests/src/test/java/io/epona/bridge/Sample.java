@@ -80,7 +80,7 @@ record Sample(String name, Object body, Map<String, Object> properties) {
             while (true) {
                 values.add(stream.readObject());
             }
-        } catch (MessageEOFException e) {
+        } catch (MessageEOFException _) {
             return values;
         }
     }

@@ -76,7 +76,7 @@ final class SampleMessages {
                 producer.send(message, DeliveryMode.PERSISTENT, PRIORITY, TIME_TO_LIVE_MS);
             }
             session.commit();
-            return messages.get(0).getJMSExpiration();
+            return messages.getFirst().getJMSExpiration();
         }
     }
 

@@ -192,7 +192,7 @@ class TwoEponasTest {
     /** Its source passes the check of the parking queue, and then fails to park any body above 100 bytes. */
     private FlowSettings failingToPark() {
         Provider real = provider(east);
-        InvocationHandler handler = (proxy, method, arguments) -> {
+        InvocationHandler handler = (_, method, arguments) -> {
             if (method.getName().equals("changeProperties")) {
                 throw new JMSException("rejected");
             }
@@ -247,7 +247,7 @@ class TwoEponasTest {
 
         migration.run(Duration.ofMillis(Await.TIMEOUT_MS), () -> {});
 
-        Balance balance = migration.finish().get(0);
+        Balance balance = migration.finish().getFirst();
         assertEquals(List.of(2L, 1L), List.of(balance.moved(), balance.gone()));
         assertFalse(balance.isComplete());
     }
@@ -264,7 +264,7 @@ class TwoEponasTest {
                 FlowStatus status =
                         bridge(provider(from), provider(from == east ? west : east), "queue://orders", null);
                 await(() -> status.moved() + status.parked() == 2, status);
-                bridges.remove(0).stop();
+                bridges.removeFirst().stop();
                 assertEquals(admin.queue("orders").messages(), from == east ? status.moved() : 0);
             }
 
@@ -291,7 +291,7 @@ class TwoEponasTest {
         for (EponaBroker from : List.of(east, west, east)) {
             FlowStatus status = bridge(provider(from), provider(from == east ? west : east), "queue://orders", null);
             await(() -> status.moved() + status.parked() == 5, status);
-            bridges.remove(0).stop();
+            bridges.removeFirst().stop();
             assertEquals(0, status.parked());
         }
 
@@ -416,7 +416,7 @@ class TwoEponasTest {
         FlowStatus standby = bridge(provider(east), provider(west), "queue://orders", null);
         await(() -> standby.failures() > 0, standby);
 
-        bridges.get(0).stop();
+        bridges.getFirst().stop();
         Numbers.send(factory(east), "orders", 5, 10);
 
         Numbers.assertReceived(factory(west), "orders", 10, standby.problem()::toString);

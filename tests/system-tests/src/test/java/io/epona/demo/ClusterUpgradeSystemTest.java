@@ -63,8 +63,7 @@ class ClusterUpgradeSystemTest {
             data.assertScheduleIndexAndHistory();
             data.assertWhole();
             List<String> before = status(cluster.directory(leader));
-            assertEquals(
-                    "effects version " + EffectsSchemaVersions.FLOOR + " is active", before.get(before.size() - 1));
+            assertEquals("effects version " + EffectsSchemaVersions.FLOOR + " is active", before.getLast());
             assertTrue(before.get(before.size() - 2).endsWith("unknown"), before::toString);
 
             assertDetectsDuplicates(cluster.uri());
@@ -72,7 +71,7 @@ class ClusterUpgradeSystemTest {
             cluster.start(2);
 
             awaitActivation(cluster.uri());
-            String json = status(cluster.directory(leader), "--json").get(0);
+            String json = status(cluster.directory(leader), "--json").getFirst();
             assertTrue(json.contains("\"effectsVersion\":" + EffectsSchemaVersions.SUPPORTED), json);
             assertEquals(4, json.split("\"supportedEffectsVersion\":" + EffectsSchemaVersions.SUPPORTED).length, json);
         }
@@ -100,7 +99,7 @@ class ClusterUpgradeSystemTest {
                 caller.getInputStream().readNBytes(Integer.BYTES + 2);
                 new NodeJoinState(2, members, NodeJoinState.Phase.FOLLOWS, 0, -1, 0, 0)
                         .write(new DataOutputStream(caller.getOutputStream()));
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // The caller has hung up, or the port is closed.
             }
         }

@@ -47,7 +47,7 @@ final class DurableListener implements WorkerThread.Job {
             consumer.setMessageListener(this::onMessage);
             connection.start();
             ConditionPoller.await(() -> !isRunning.getAsBoolean() || failure.get() != null, Long.MAX_VALUE / 2_000_000);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
         if (failure.get() != null) {

@@ -167,7 +167,7 @@ public final class GatewayLedgerLoad implements AutoCloseable {
         try {
             workers.stopProducers();
             workers.stopConsumers();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

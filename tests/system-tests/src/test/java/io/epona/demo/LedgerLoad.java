@@ -105,7 +105,7 @@ public final class LedgerLoad implements AutoCloseable {
         try {
             workers.stopProducers();
             workers.stopConsumers();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

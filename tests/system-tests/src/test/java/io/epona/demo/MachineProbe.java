@@ -76,7 +76,7 @@ final class MachineProbe {
                 in.readFully(question);
                 socket.getOutputStream().write(new byte[RESPONSE_LENGTH]);
             }
-        } catch (EOFException e) {
+        } catch (EOFException _) {
             // The other side has finished measuring.
         } catch (IOException e) {
             throw new UncheckedIOException(e);

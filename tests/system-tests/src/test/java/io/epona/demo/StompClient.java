@@ -75,7 +75,7 @@ public final class StompClient implements AutoCloseable {
     public Map<String, String> receive(int timeoutMs) throws IOException {
         try {
             return messages.isEmpty() ? read(timeoutMs) : messages.remove();
-        } catch (SocketTimeoutException e) {
+        } catch (SocketTimeoutException _) {
             return null;
         }
     }

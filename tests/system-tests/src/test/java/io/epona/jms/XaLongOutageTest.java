@@ -28,11 +28,10 @@ class XaLongOutageTest extends XaTest {
 
     /** Returns a view of the target in which one method's result is changed. */
     private static <T> T changing(Class<T> type, T target, String method, UnaryOperator<Object> change) {
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, called, values) -> {
-                    Object result = called.invoke(target, values);
-                    return called.getName().equals(method) ? change.apply(result) : result;
-                }));
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, called, values) -> {
+            Object result = called.invoke(target, values);
+            return called.getName().equals(method) ? change.apply(result) : result;
+        }));
     }
 
     private EponaRuntime runtimeThatSkipsTime() {
@@ -59,7 +58,7 @@ class XaLongOutageTest extends XaTest {
             resource.start(xid, XAResource.TMNOFLAGS);
             send(session, "out", "a");
             resource.end(xid, XAResource.TMSUCCESS);
-            proxy.rule((isToBroker, template, frame) -> {
+            proxy.rule((_, template, frame) -> {
                 if (template != CompleteBranchDecoder.TEMPLATE_ID) {
                     return frame.limit();
                 }

@@ -241,6 +241,6 @@ final class ConsumerLink implements Link {
             return;
         }
         returned.abandon();
-        source.close(error -> request.release(spec, isClosing, onReleased));
+        source.close(_ -> request.release(spec, isClosing, onReleased));
     }
 }

@@ -28,9 +28,9 @@ final class PartialMessage {
             if (length == capacity) {
                 int wanted = Math.max(Math.max(MIN_CHUNK_LENGTH, length / 8), bytes.length - from);
                 chunks.add(new byte[Math.min(MAX_CHUNK_LENGTH, wanted)]);
-                capacity += chunks.get(chunks.size() - 1).length;
+                capacity += chunks.getLast().length;
             }
-            byte[] last = chunks.get(chunks.size() - 1);
+            byte[] last = chunks.getLast();
             int count = Math.min(bytes.length - from, capacity - length);
             System.arraycopy(bytes, from, last, last.length - (capacity - length), count);
             from += count;

@@ -50,7 +50,7 @@ final class ReturnedDeliveries {
                     .filter(each -> each.settlement() == Settlement.REDELIVER)
                     .toList();
             if (failed.size() == 1) {
-                settle(failed.get(0));
+                settle(failed.getFirst());
             }
             clear();
         }

@@ -38,6 +38,6 @@ final class Termini {
 
     /** Deletes the node of a dynamic terminus. One that still has consumers lasts until the connection ends. */
     static void deleteTemporary(CoreConnection core, Address temporary, Runnable onDone) {
-        core.destinations().deleteTemporary(temporary, error -> onDone.run());
+        core.destinations().deleteTemporary(temporary, _ -> onDone.run());
     }
 }

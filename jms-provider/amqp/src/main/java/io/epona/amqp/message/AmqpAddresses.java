@@ -61,7 +61,7 @@ public final class AmqpAddresses {
         try {
             // In a path, a plus sign is not a space.
             return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             // A percent sign without two digits shows that the client has not encoded the name.
             return text;
         }

@@ -68,7 +68,7 @@ record AmqpBody(BodyKind kind, ByteBuffer content, List<ByteBuffer> shared) {
             in.descriptor();
             parts.add(in.content());
         }
-        ByteBuffer content = parts.size() == 1 ? parts.get(0) : concatenate(parts);
+        ByteBuffer content = parts.size() == 1 ? parts.getFirst() : concatenate(parts);
         Charset charset = kind == BodyKind.TEXT ? ContentTypes.charsetOf(contentType) : null;
         if (charset == null || charset.equals(StandardCharsets.UTF_8) || charset.equals(StandardCharsets.US_ASCII)) {
             return new AmqpBody(kind, content, parts);

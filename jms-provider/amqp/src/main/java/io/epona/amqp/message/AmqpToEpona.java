@@ -52,7 +52,7 @@ public final class AmqpToEpona {
         }
         if (verifiesSenders) {
             SenderFields.requireOneName(sections, message.properties().get(SenderProperties.USER_ID));
-            message.properties().compute(SenderProperties.STAMP, (name, sent) -> annotations.stampedUser());
+            message.properties().compute(SenderProperties.STAMP, (_, _) -> annotations.stampedUser());
         }
 
         // Compressed text is not text.

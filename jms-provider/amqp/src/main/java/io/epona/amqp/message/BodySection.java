@@ -49,7 +49,7 @@ enum BodySection {
         body.duplicate().get(bytes);
         try {
             return bytes.length > 0 && new MessageSections(bytes).body().remaining() == bytes.length;
-        } catch (InvalidMessageException e) {
+        } catch (InvalidMessageException _) {
             return false;
         }
     }

@@ -51,7 +51,7 @@ public final class EponaToAmqp {
             return isStamped || SenderFields.namesAnother(payload, user)
                     ? SenderFields.replace(payload, user, out)
                     : payload;
-        } catch (InvalidMessageException e) {
+        } catch (InvalidMessageException _) {
             // The gateway has not written this envelope, and a receiver might find another sender in it.
             return write(decoded, body, null, deliveryCount, nowMs);
         }

@@ -49,7 +49,7 @@ final class MessageIds {
                 case BINARY_TYPE -> HexFormat.of().parseHex(value);
                 default -> value;
             };
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             // A JMS application can set any correlation id, and its message must still be delivered.
             return id;
         }

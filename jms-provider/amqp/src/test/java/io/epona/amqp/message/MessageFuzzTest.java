@@ -80,7 +80,7 @@ class MessageFuzzTest {
         byte[] stored;
         try {
             stored = store(payload);
-        } catch (InvalidMessageException e) {
+        } catch (InvalidMessageException _) {
             return false;
         }
         assertNotNull(

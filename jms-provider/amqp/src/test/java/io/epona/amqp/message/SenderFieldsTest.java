@@ -46,8 +46,8 @@ class SenderFieldsTest {
 
     /** Delivers a message as the core has stamped it; null for an anonymous sender. */
     private static byte[] deliver(GatewayMessage message, String user) throws InvalidMessageException {
-        message.properties().compute(USER_ID, (name, claimed) -> user);
-        message.properties().compute(STAMP, (name, claimed) -> user);
+        message.properties().compute(USER_ID, (_, _) -> user);
+        message.properties().compute(STAMP, (_, _) -> user);
         return new EponaToAmqp(true, true).convert(message.encode(), 1, NOW_MS);
     }
 

@@ -94,7 +94,7 @@ public final class Flow {
                     } while (!e.awaitsParkingQueue() || parking.problem().isPresent());
                 }
             }
-        } catch (CancellationException e) {
+        } catch (CancellationException _) {
             return false;
         } finally {
             closeTarget();
@@ -107,7 +107,7 @@ public final class Flow {
                 identity = FlowIdentity.of(settings, ends);
                 protocol = CommitProtocol.of(settings, identity);
                 reader.identify(identity);
-                retryTarget(connected -> {});
+                retryTarget(_ -> {});
                 return runConnected(idleNs);
             } catch (CancellationException e) {
                 throw e;
@@ -199,7 +199,7 @@ public final class Flow {
     private List<BatchEntry> receiveAndSend(FlowSource source) throws JMSException {
         List<BatchEntry> batch = new ArrayList<>();
         while (source.receiveInto(batch)) {
-            BatchEntry entry = batch.get(batch.size() - 1);
+            BatchEntry entry = batch.getLast();
             boolean isFirst = batch.size() == 1;
             if (!tryTarget(isFirst ? inNewTransaction(batch) : connected -> connected.send(entry))) {
                 sendInNewTransaction(batch);
@@ -340,7 +340,7 @@ public final class Flow {
             if (stopped.await(waitMs, TimeUnit.MILLISECONDS)) {
                 throw new CancellationException();
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new CancellationException();
         }

@@ -96,7 +96,7 @@ final class FlowSource {
         boolean isFull = batch.size() == maxCount
                 || batchBytes >= MAX_BATCH_BYTES
                 || System.nanoTime() - batchStartNs > MAX_BATCH_NS;
-        return isFull || limit.endsBatch(batch.get(batch.size() - 1).original()) ? null : feed.receive(LINGER_MS);
+        return isFull || limit.endsBatch(batch.getLast().original()) ? null : feed.receive(LINGER_MS);
     }
 
     /** The message that has ended the last batch, after which this source receives nothing. */
@@ -114,7 +114,7 @@ final class FlowSource {
         List<BatchEntry> unsent =
                 batch.stream().filter(entry -> !entry.isSent()).toList();
         if (!unsent.isEmpty()) {
-            parking.requireUsable(unsent.get(0).parkReason());
+            parking.requireUsable(unsent.getFirst().parkReason());
             // Some brokers reject a send only when its transaction ends.
             limit.onParking(batch.size());
             try (MessageProducer producer = parking.producer(connection.session())) {

@@ -126,7 +126,7 @@ final class MessageReader {
         try {
             byte[] bytes = text == null || text.contains("\uFFFD") ? message.getJMSCorrelationIDAsBytes() : null;
             return bytes == null ? text : bytes;
-        } catch (UnsupportedOperationException e) {
+        } catch (UnsupportedOperationException _) {
             return text;
         }
     }

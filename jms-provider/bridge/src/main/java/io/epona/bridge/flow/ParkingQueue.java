@@ -60,7 +60,7 @@ final class ParkingQueue {
         startCheck("the broker blocks a send to it");
         try {
             checked.await(CHECK_TIMEOUT_S, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new CancellationException();
         }

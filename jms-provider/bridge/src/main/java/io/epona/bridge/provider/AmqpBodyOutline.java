@@ -63,7 +63,7 @@ record AmqpBodyOutline(long checksum, boolean hasMore) {
                 }
             }
             return new AmqpBodyOutline(checksum, false);
-        } catch (EOFException | MessageFormatException e) {
+        } catch (EOFException | MessageFormatException _) {
             return new AmqpBodyOutline(checksum, true);
         }
     }
@@ -128,8 +128,8 @@ record AmqpBodyOutline(long checksum, boolean hasMore) {
         }
         in.readFully(list.array(), list.position(), (int) size);
         try {
-            return AmqpSections.decode(list.array()).get(0) instanceof List<?> values ? checksumOf(values) : NONE;
-        } catch (RuntimeException e) {
+            return AmqpSections.decode(list.array()).getFirst() instanceof List<?> values ? checksumOf(values) : NONE;
+        } catch (RuntimeException _) {
             throw new MessageFormatException("AMQP sequence cannot be decoded");
         }
     }

@@ -150,7 +150,7 @@ final class AmqpBrowser implements AutoCloseable {
                 connection.close();
                 await(connection::isRemotelyClosed, CLOSE_TIMEOUT_MS);
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The broker has been the first to close.
             engine.shutdown();
         }

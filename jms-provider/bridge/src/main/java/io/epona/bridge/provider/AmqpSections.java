@@ -37,7 +37,7 @@ public final class AmqpSections {
             while (buffer.isReadable()) {
                 values.add(decoder.readObject(buffer, state));
             }
-        } catch (StackOverflowError | OutOfMemoryError e) {
+        } catch (StackOverflowError | OutOfMemoryError _) {
             throw new MessageFormatException("AMQP message is too large or too deeply nested to decode");
         }
         return values;

@@ -77,7 +77,7 @@ final class ArtemisChannel implements AutoCloseable {
         }
         try {
             return received.poll(POLL_MS, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException();
         }

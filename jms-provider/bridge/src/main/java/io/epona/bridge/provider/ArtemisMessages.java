@@ -129,7 +129,7 @@ final class ArtemisMessages {
                                 : "ActiveMQMessage"));
         try {
             return decode(core, body, type);
-        } catch (JMSException | RuntimeException | OutOfMemoryError e) {
+        } catch (JMSException | RuntimeException | OutOfMemoryError _) {
             // The client allocates whatever a length in the body asks for. untypedBody reports the failure.
             return (Message) JavaxAdapter.toJakarta(Reflection.create(type, core, null));
         }
@@ -188,7 +188,7 @@ final class ArtemisMessages {
         }
         if (isFromAmqp(core)) {
             properties.remove(AMQP_MESSAGE_ID);
-            properties.compute(BODY_SECTION, (name, former) -> bodySection(properties));
+            properties.compute(BODY_SECTION, (_, _) -> bodySection(properties));
         } else if (isFromStomp(core, properties)) {
             properties.keySet().removeAll(STOMP_HEADERS);
         }

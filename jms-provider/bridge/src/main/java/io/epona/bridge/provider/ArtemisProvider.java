@@ -52,7 +52,7 @@ record ArtemisProvider(ForeignClient client) implements ForeignProvider {
     private long[] findUnconvertible(ArtemisFeed feed) {
         try {
             return new ArtemisScan(this, feed.queue(), feed.filter()).find();
-        } catch (JMSException e) {
+        } catch (JMSException _) {
             // Most queues have none, so a flow must be able to run without the search.
             return new long[0];
         }
@@ -62,7 +62,7 @@ record ArtemisProvider(ForeignClient client) implements ForeignProvider {
     public MessageFeed browse(Session session, DestinationName queue, String selector) throws JMSException {
         Optional<DestinationName> located = ArtemisQueues.locate(session, queue.name());
         if (located.isEmpty()) {
-            return timeoutMs -> null;
+            return _ -> null;
         }
         ArtemisQueues.checkNotPurged(session, located.get(), null);
         return ArtemisFeed.of(session.createBrowser((Queue) located.get().in(session), selector), session);
@@ -105,7 +105,7 @@ record ArtemisProvider(ForeignClient client) implements ForeignProvider {
             return manage("broker", "getAddressSettingsAsJSON", "[" + quoted(address) + "]")
                     .toString()
                     .contains("\"addressFullMessagePolicy\":\"DROP\"");
-        } catch (JMSException e) {
+        } catch (JMSException _) {
             // The user needs no permission to manage.
             return false;
         }
@@ -225,7 +225,7 @@ record ArtemisProvider(ForeignClient client) implements ForeignProvider {
         try {
             return OptionalLong.of(((Number) manage(resourceOf(queue), "getScheduledCount", "[]")).longValue()
                     + ((Number) manage(resourceOf(queue), "getDeliveringCount", "[]")).longValue());
-        } catch (JMSSecurityException e) {
+        } catch (JMSSecurityException _) {
             return OptionalLong.empty();
         } catch (JMSException e) {
             try (ProviderSession connection = connect(false, null)) {

@@ -163,7 +163,7 @@ final class ArtemisSectionCheck {
                     break;
                 } else if (outline.checksum() != AmqpBodyOutline.NONE) {
                     hasMore.merge(outline.checksum(), outline.hasMore(), Boolean::logicalOr);
-                    missing.computeIfPresent(outline.checksum(), (checksum, left) -> left == 1 ? null : left - 1);
+                    missing.computeIfPresent(outline.checksum(), (_, left) -> left == 1 ? null : left - 1);
                 }
             }
         } catch (JMSException | RuntimeException e) {

@@ -35,7 +35,7 @@ final class BrokerIdentities {
             return Optional.empty();
         }
         // A single broker becomes the first shard when others are added.
-        long id = rows.get(0).brokerId();
+        long id = rows.getFirst().brokerId();
         return id == 0 ? onThisMachine(settings.address()) : Optional.of(Long.toHexString(id));
     }
 
@@ -76,7 +76,7 @@ final class BrokerIdentities {
     private static String hostName() throws IOException {
         try {
             return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return InetAddress.getLocalHost().getHostName();
         }
     }

@@ -42,7 +42,7 @@ final class ClassicScheduler {
                 }
             }
             return OptionalLong.of(count);
-        } catch (JMSSecurityException e) {
+        } catch (JMSSecurityException _) {
             return OptionalLong.empty();
         }
     }

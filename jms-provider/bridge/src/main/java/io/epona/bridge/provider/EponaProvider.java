@@ -75,7 +75,7 @@ record EponaProvider(ProviderSettings settings) implements Provider {
 
     @Override
     public MessageFeed browse(Session session, DestinationName queue, String selector) throws JMSException {
-        return wouldBeCreated(queue) ? timeoutMs -> null : Provider.super.browse(session, queue, selector);
+        return wouldBeCreated(queue) ? _ -> null : Provider.super.browse(session, queue, selector);
     }
 
     /** Whether a browser is known to create the queue. One that would be rejected is left to report that. */
@@ -83,7 +83,7 @@ record EponaProvider(ProviderSettings settings) implements Provider {
         try {
             read(ReportType.BROWSABLE_QUEUE, queue.name());
             return false;
-        } catch (InvalidDestinationException e) {
+        } catch (InvalidDestinationException _) {
             List<PermissionRow> rows = read(ReportType.OWN_PERMISSIONS, queue.toString());
             return rows != null
                     && rows.stream()
@@ -118,7 +118,7 @@ record EponaProvider(ProviderSettings settings) implements Provider {
         EponaMessage own = (EponaMessage) message;
         byte[] envelope = own.envelope();
         Map<String, Object> properties = Provider.super.properties(message);
-        changes.forEach((name, value) -> properties.compute(name, (key, former) -> value));
+        changes.forEach((name, value) -> properties.compute(name, (_, _) -> value));
         // With the stamp, the broker would take the bridge for the sender.
         properties.remove(SenderProperties.STAMP);
         own.clearProperties();
@@ -178,9 +178,9 @@ record EponaProvider(ProviderSettings settings) implements Provider {
             DestinationInfo info = admin.topic(topic);
             // Only the second call tells a missing topic from one that the user may not see.
             return info == null ? admin.subscriptions(topic).isEmpty() : info.subscriptions() == 0;
-        } catch (InvalidDestinationException e) {
+        } catch (InvalidDestinationException _) {
             return true;
-        } catch (JMSSecurityException e) {
+        } catch (JMSSecurityException _) {
             return false;
         }
     }
@@ -201,7 +201,7 @@ record EponaProvider(ProviderSettings settings) implements Provider {
     @Override
     public void releaseDelayed(String queue) throws JMSException {
         try (EponaAdmin admin = admin()) {
-            admin.delayed(queue).reschedule("", null, EponaAdmin.NO_LIMIT, count -> {});
+            admin.delayed(queue).reschedule("", null, EponaAdmin.NO_LIMIT, _ -> {});
         }
     }
 
@@ -278,7 +278,7 @@ record EponaProvider(ProviderSettings settings) implements Provider {
         List<R> rows = new ArrayList<>();
         try (EponaAdmin admin = admin()) {
             admin.forEachRow(report.name(), argument, report.reading(rows::add));
-        } catch (JMSSecurityException e) {
+        } catch (JMSSecurityException _) {
             return null;
         }
         return rows;
@@ -298,7 +298,7 @@ record EponaProvider(ProviderSettings settings) implements Provider {
         try (EponaAdmin admin = admin()) {
             return Optional.ofNullable(
                     destination.isTopic() ? admin.topic(destination.name()) : admin.queue(destination.name()));
-        } catch (JMSSecurityException e) {
+        } catch (JMSSecurityException _) {
             return Optional.empty();
         }
     }

@@ -62,7 +62,7 @@ public interface Provider {
     default MessageFeed browse(Session session, DestinationName queue, String selector) throws JMSException {
         Enumeration<?> messages =
                 session.createBrowser((Queue) queue.in(session), selector).getEnumeration();
-        return timeoutMs -> messages.hasMoreElements() ? (Message) messages.nextElement() : null;
+        return _ -> messages.hasMoreElements() ? (Message) messages.nextElement() : null;
     }
 
     /**
@@ -177,7 +177,7 @@ public interface Provider {
     default void changeProperties(Message message, Map<String, String> changes) throws JMSException {
         Map<String, Object> properties = properties(message);
         properties.keySet().removeIf(name -> name.equals("JMSXDeliveryCount") || changes.containsKey(name));
-        changes.forEach((name, value) -> properties.compute(name, (key, none) -> value));
+        changes.forEach((name, value) -> properties.compute(name, (_, _) -> value));
         message.clearProperties();
         for (Map.Entry<String, Object> property : properties.entrySet()) {
             setProperty(message, property.getKey(), property.getValue());

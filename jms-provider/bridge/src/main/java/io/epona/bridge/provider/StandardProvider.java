@@ -30,7 +30,7 @@ record StandardProvider(ForeignClient client) implements ForeignProvider {
     private boolean hasBody(Message message, Session session) throws JMSException {
         try {
             return message.getBody(Object.class) != null;
-        } catch (UnsupportedOperationException | AbstractMethodError e) {
+        } catch (UnsupportedOperationException | AbstractMethodError _) {
             // JMS 1.1 has no way to ask. Even the class that createMessage returns may carry a proprietary body.
             Class<?> type = JavaxAdapter.unwrap(message).getClass();
             if (type != JavaxAdapter.unwrap(session.createMessage()).getClass()) {

@@ -168,7 +168,7 @@ public final class AdminResponseEncoder {
                 .next(page.next());
         InspectedEncoder.ColumnsEncoder names = frame.columnsCount(columns.size());
         for (int i = 0; i < columns.size(); i++) {
-            Object first = page.rows().isEmpty() ? "" : page.rows().get(0)[i];
+            Object first = page.rows().isEmpty() ? "" : page.rows().getFirst()[i];
             names.next().kind(kind(first)).name(columns.get(i));
         }
         InspectedEncoder.CellsEncoder cells = frame.cellsCount(page.rows().size() * columns.size());

@@ -39,7 +39,7 @@ final class BulkReads {
             return false;
         }
         budget.chargeMessage(chunk.length(index), filter.cost());
-        return matchByNumber.computeIfAbsent(chunk.number(index), number -> filter.matches(chunk, index));
+        return matchByNumber.computeIfAbsent(chunk.number(index), _ -> filter.matches(chunk, index));
     }
 
     /** Whether {@link #intact} would not wait for the disk. */

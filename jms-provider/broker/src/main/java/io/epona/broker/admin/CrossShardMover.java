@@ -98,10 +98,10 @@ public final class CrossShardMover {
      */
     LongPredicate groupsOf(BulkRequest request, ConnectionAuthorizer user) {
         if (!namesShard(request)) {
-            return group -> true;
+            return _ -> true;
         } else if (whyImpossible(user) != null
                 && shardFor(shards, request.target(), MessageGroupKey.NONE) == shards.shard()) {
-            return group -> !isLeaving(request);
+            return _ -> !isLeaving(request);
         }
         return group -> shardFor(shards, request.target(), group) == request.targetShard();
     }

@@ -107,7 +107,7 @@ public final class DestinationDependents {
     /** A recovered branch knows its destinations only from its messages, and from their numbers. */
     private void awaitTargets(XaBranchWork work) {
         EncodedMessage encoded = new EncodedMessage();
-        work.forEachSent((message, send) -> {
+        work.forEachSent((message, _) -> {
             if (encoded.wrap(message.buffer(), message.offset(), message.length()) && encoded.isWellFormed()) {
                 await(encoded.text(MessagePart.DESTINATION), encoded.isForQueue());
             }

@@ -94,7 +94,7 @@ public final class ScheduleRequestHandler {
         }
         try {
             return CronExpression.parse(cron, ZoneId.of(zone));
-        } catch (DateTimeException e) {
+        } catch (DateTimeException _) {
             throw rejection("no such time zone: zone=" + zone + " allowed=Europe/Berlin,UTC,+01:00 and the like");
         } catch (IllegalArgumentException e) {
             throw rejection(e.getMessage());

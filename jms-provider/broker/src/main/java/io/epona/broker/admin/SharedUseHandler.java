@@ -62,7 +62,7 @@ public final class SharedUseHandler {
         try {
             QuotaAccounts.checkName(creator);
             return true;
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return false;
         }
     }

@@ -278,7 +278,7 @@ public final class SubscriptionSeekHandler {
                         || durableSubscription.key().clientId().equals(clientId))
                 .toList();
         if (found.size() == 1) {
-            return found.get(0);
+            return found.getFirst();
         }
         String reason =
                 found.isEmpty() ? "no such subscription: " : "subscription name is ambiguous, specify the client id: ";

@@ -36,7 +36,7 @@ public final class CoreRecovery {
     final Journal journal;
 
     /** During recovery there are no consumers to deliver to. */
-    private Consumer<MessageQueue> onWork = queue -> {};
+    private Consumer<MessageQueue> onWork = _ -> {};
 
     /** Null for a broker without a second site. */
     private SiteAgent site;

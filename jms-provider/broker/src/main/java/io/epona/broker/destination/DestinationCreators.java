@@ -37,7 +37,7 @@ public final class DestinationCreators {
     void forget(int number) {
         String creator = byNumber.remove(number);
         if (creator != null) {
-            counts.compute(creator, (name, count) -> count == 1 ? null : count - 1);
+            counts.compute(creator, (_, count) -> count == 1 ? null : count - 1);
             totalLength -= creator.length();
         }
     }

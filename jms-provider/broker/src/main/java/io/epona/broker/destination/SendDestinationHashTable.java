@@ -75,7 +75,7 @@ final class SendDestinationHashTable {
         MessageQueue[] queues = new MessageQueue[expectedCount];
         for (int i = 0; i < expectedCount; i++) {
             SendDestination destination = targets[expected[i]];
-            queues[i] = destination == null ? null : destination.queues().get(0);
+            queues[i] = destination == null ? null : destination.queues().getFirst();
             sum += destination == null ? 0 : destination.name().length;
         }
         fetched += sum;

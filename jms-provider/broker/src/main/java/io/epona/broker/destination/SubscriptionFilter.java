@@ -14,7 +14,7 @@ public record SubscriptionFilter(MessageSelector selector, Predicate<SendingConn
     public static final SubscriptionFilter ALL = new SubscriptionFilter(null, null);
 
     /** Admits nothing for now: the subscription is catching up and reads the messages from the journal. */
-    static final SubscriptionFilter LATER = new SubscriptionFilter(null, sender -> true);
+    static final SubscriptionFilter LATER = new SubscriptionFilter(null, _ -> true);
 
     boolean isAll() {
         return selector == null && isLocal == null;

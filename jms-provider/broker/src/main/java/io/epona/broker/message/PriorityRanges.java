@@ -47,7 +47,7 @@ public final class PriorityRanges {
     private static PriorityRanges merge(List<Range> sorted, long maxDistance) {
         List<Range> merged = new ArrayList<>();
         for (Range next : sorted) {
-            Range previous = merged.isEmpty() ? null : merged.get(merged.size() - 1);
+            Range previous = merged.isEmpty() ? null : merged.getLast();
             if (previous == null || previous.endsBefore(next.priority, next.first - maxDistance)) {
                 merged.add(next);
             } else if (next.last > previous.last) {

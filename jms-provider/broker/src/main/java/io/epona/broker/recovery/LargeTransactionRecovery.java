@@ -101,7 +101,7 @@ public final class LargeTransactionRecovery implements EffectHandler.LargeTransa
         long shift = committed.shift();
         Int2ObjectHashMap<IntArrayList> routes = new Int2ObjectHashMap<>();
         for (PendingCommittedDecoder.RoutesDecoder route : committed.routes()) {
-            routes.computeIfAbsent((int) route.destination(), key -> new IntArrayList())
+            routes.computeIfAbsent((int) route.destination(), _ -> new IntArrayList())
                     .addInt((int) route.queue());
         }
         numbers.resumeAfter(shift);

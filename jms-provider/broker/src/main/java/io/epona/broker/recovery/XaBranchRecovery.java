@@ -104,9 +104,8 @@ public final class XaBranchRecovery implements EffectHandler.Branches {
 
     @Override
     public void onBranchAcknowledged(BranchAcknowledgedDecoder effect, long position) {
-        LongArrayList locked = work(effect.branch(), position)
-                .locked
-                .computeIfAbsent((int) effect.queue(), queue -> new LongArrayList());
+        LongArrayList locked =
+                work(effect.branch(), position).locked.computeIfAbsent((int) effect.queue(), _ -> new LongArrayList());
         for (BranchAcknowledgedDecoder.NumbersDecoder number : effect.numbers()) {
             locked.addLong(number.number());
         }

@@ -296,7 +296,7 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
         while (follower == null && leaderJournal == null && isMember()) {
             try {
                 wait();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 wasInterrupted = true;
             }
         }

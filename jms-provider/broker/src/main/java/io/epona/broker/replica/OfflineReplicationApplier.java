@@ -20,7 +20,7 @@ public final class OfflineReplicationApplier implements AutoCloseable {
 
     /** Locks the journal and reads all of it. */
     public OfflineReplicationApplier(Path directory) throws JournalOpenException {
-        this(directory, view -> {});
+        this(directory, _ -> {});
     }
 
     private OfflineReplicationApplier(Path directory, JournalRecoveryHandler handler) throws JournalOpenException {
@@ -40,7 +40,7 @@ public final class OfflineReplicationApplier implements AutoCloseable {
         follower = new FollowerJournal(
                 directory,
                 journal,
-                view -> {},
+                _ -> {},
                 progress,
                 new ClusterClock(SystemEpochClock.INSTANCE, System::nanoTime, () -> PeerClocks.NONE));
     }

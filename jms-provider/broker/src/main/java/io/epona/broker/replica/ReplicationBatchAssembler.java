@@ -91,7 +91,7 @@ public final class ReplicationBatchAssembler {
         /** The batch, which fills the buffer. */
         public DirectBuffer join() {
             NioBuffer batch = new NioBuffer();
-            batch.wrap(contents.size() == 1 ? contents.get(0) : joinAt(0));
+            batch.wrap(contents.size() == 1 ? contents.getFirst() : joinAt(0));
             return batch;
         }
 

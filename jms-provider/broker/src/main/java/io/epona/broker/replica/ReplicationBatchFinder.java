@@ -91,7 +91,7 @@ final class ReplicationBatchFinder {
                     cursor = null;
                 }
             }
-        } catch (JournalFailedException e) {
+        } catch (JournalFailedException _) {
             // The journal has noted the damage. The segment is dropped with a later one.
             cursor = null;
         }

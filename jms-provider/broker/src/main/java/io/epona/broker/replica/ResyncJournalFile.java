@@ -86,7 +86,7 @@ public record ResyncJournalFile(Path path, long length) {
         byte[] header = new byte[SegmentHeader.LENGTH];
         try (InputStream in = Files.newInputStream(file)) {
             FileErrors.naming("read", file, () -> in.readNBytes(header, 0, header.length));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             // A running broker has dropped the segment since it was listed.
         }
         return header;

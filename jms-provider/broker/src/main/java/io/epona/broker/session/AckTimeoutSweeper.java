@@ -256,7 +256,7 @@ public final class AckTimeoutSweeper implements DestinationListener {
                 branchAges.put(
                         branch, new BranchAge(former.containsKey(branch) ? ageMs + elapsedMs : 0, last.allowance()));
                 for (long id : branch.producers()) {
-                    byProducer.computeIfAbsent(id, key -> new ArrayList<>()).add(branch);
+                    byProducer.computeIfAbsent(id, _ -> new ArrayList<>()).add(branch);
                 }
             } else {
                 rollBack(branch, queue);

@@ -214,7 +214,7 @@ public final class ConsumedQueueRecorder {
     /** Writes all attachments to a checkpoint. */
     void recordAttachments(JournalEffectWriter checkpoint) {
         forgetDeleted();
-        attachedQueues.forEachLong((queue, position) -> checkpoint.consumersAttached(id, (int) queue));
+        attachedQueues.forEachLong((queue, _) -> checkpoint.consumersAttached(id, (int) queue));
     }
 
     /**

@@ -215,7 +215,7 @@ public final class ConsumerRequestHandler {
             });
             return;
         }
-        consumer.session().afterDurable(socket -> {
+        consumer.session().afterDurable(_ -> {
             // After a resume the client reopens the consumer.
             if (connection.generation() == generation) {
                 sendOpened(connection, consumer, rejected);
@@ -232,10 +232,10 @@ public final class ConsumerRequestHandler {
             BrokerConnection connection, BrokerConsumer consumer, LongArrayList rejected, boolean isInResume) {
         int generation = consumer.generation();
         if (isInResume) {
-            consumer.session().afterDurable(socket -> sendOpened(connection, consumer, rejected));
+            consumer.session().afterDurable(_ -> sendOpened(connection, consumer, rejected));
         }
         consumer.predecessorWait()
-                .then(() -> consumer.session().afterDurable(socket -> {
+                .then(() -> consumer.session().afterDurable(_ -> {
                     if (connection.generation() == generation) {
                         if (!isInResume) {
                             sendOpened(connection, consumer, rejected);

@@ -59,7 +59,7 @@ final class OriginVerifier {
                 }
                 origin = (String) property.value();
             }
-        } catch (MalformedMessageException e) {
+        } catch (MalformedMessageException _) {
             return false;
         }
         return origin != null && maySendTo(origin);
@@ -69,7 +69,7 @@ final class OriginVerifier {
         try {
             PermissionScope scope = PermissionScope.parse(origin);
             return authorizer.has(Permission.SEND, scope) || authorizer.has(Permission.ADMINISTER, scope);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             // It names no destination.
             return false;
         }

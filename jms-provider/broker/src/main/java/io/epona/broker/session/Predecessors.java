@@ -104,8 +104,8 @@ public final class Predecessors {
         Absence absence = new Absence(held, endGracePeriod);
         for (Selection selection : held) {
             lostByQueue
-                    .computeIfAbsent(selection.queue(), queue -> new LinkedHashMap<>())
-                    .computeIfAbsent(selection.selector(), selector -> new TreeMap<>())
+                    .computeIfAbsent(selection.queue(), _ -> new LinkedHashMap<>())
+                    .computeIfAbsent(selection.selector(), _ -> new TreeMap<>())
                     .put(absence.number, absence);
         }
         return absence;

@@ -71,7 +71,7 @@ public final class QueueBrowseHandler {
         long last = request.lastMessage() == 0 ? numbers.last() : request.lastMessage();
         BrowsePage page =
                 new BrowsePage(connection, request, queue, last, selector, reader, filters, browser, responses);
-        session.afterDurable(socket -> enqueue(page));
+        session.afterDurable(_ -> enqueue(page));
     }
 
     private void enqueue(BrowsePage page) {

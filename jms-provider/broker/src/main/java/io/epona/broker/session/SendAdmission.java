@@ -245,7 +245,7 @@ final class SendAdmission {
             checkMessage(message, shardRule);
             checkDuplicateId(mode, destination, message);
             return true;
-        } catch (RequestRejectedException e) {
+        } catch (RequestRejectedException _) {
             // The message is rejected when it is the first of the batch.
             return false;
         }
@@ -299,8 +299,8 @@ final class SendAdmission {
 
     /** The gate that a confirmed send must wait for, or null. Rejects the send if it cannot wait. */
     private DestinationSendGate closedGate(List<SendDestination> targets) throws RequestRejectedException {
-        boolean hasGate = targets.size() > 1 || targets.get(0).sendGate() != null;
-        DestinationSendGate gate = hasGate ? DestinationSendGate.firstClosed(targets, queue -> false) : null;
+        boolean hasGate = targets.size() > 1 || targets.getFirst().sendGate() != null;
+        DestinationSendGate gate = hasGate ? DestinationSendGate.firstClosed(targets, _ -> false) : null;
         if (gate != null && (gate.isRejecting() || !hasMemoryToWaitFor(gate))) {
             throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, confirmer.describe(gate));
         }

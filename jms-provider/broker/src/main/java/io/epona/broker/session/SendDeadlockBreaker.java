@@ -40,7 +40,7 @@ final class SendDeadlockBreaker {
                         && !gate.isPaused()
                         && !gate.mayReject()
                         && targets.size() == 1
-                        && targets.get(0).queues().size() == 1;
+                        && targets.getFirst().queues().size() == 1;
         awaited = isApplicable ? gate.fullQueue() : null;
         BrokerConsumer holder = isRetrying ? findHolder() : null;
         if (holder != null) {

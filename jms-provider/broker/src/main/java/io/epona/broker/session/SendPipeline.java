@@ -286,7 +286,7 @@ public final class SendPipeline {
 
     /** The queues that may have received the message that was just published. */
     private List<MessageQueue> lastQueues(SendDestination source, List<SendDestination> targets, SentMessage message) {
-        return targets.size() == 1 ? router.lastQueues(targets.get(0)) : queuesOf(source, targets, message);
+        return targets.size() == 1 ? router.lastQueues(targets.getFirst()) : queuesOf(source, targets, message);
     }
 
     /** The queues that accept a message. A topic may have very many others. */
@@ -311,7 +311,7 @@ public final class SendPipeline {
         router.publishUnconfirmed(destination, targets, message, sender);
         exceeded.forEach(DestinationSendGate::onOverrun);
         if (!exceeded.isEmpty()) {
-            backpressure.onAcceptedOverLimit(credit, exceeded.get(exceeded.size() - 1), message.size());
+            backpressure.onAcceptedOverLimit(credit, exceeded.getLast(), message.size());
         } else {
             backpressure.onAcceptedUnconfirmed(credit, lastQueues(destination, targets, message), message.size());
         }

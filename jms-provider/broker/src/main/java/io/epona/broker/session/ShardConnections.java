@@ -164,7 +164,7 @@ public final class ShardConnections {
         for (BrokerConnection connection : connections.from(0)) {
             for (BrokerConsumer consumer : connection.consumers().all()) {
                 if (isMeant.test(consumer.queue())) {
-                    byQueue.computeIfAbsent(consumer.queue(), queue -> new ArrayList<>())
+                    byQueue.computeIfAbsent(consumer.queue(), _ -> new ArrayList<>())
                             .add(new Receiver(
                                     consumer.queueConsumer(),
                                     consumer.session().producerId(),

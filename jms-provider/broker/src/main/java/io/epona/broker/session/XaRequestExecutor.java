@@ -96,7 +96,7 @@ public final class XaRequestExecutor {
             BrokerConnection connection, BrokerSession session, long request, XaBranchAssociations.XaEndRequest end) {
         XaBranchResult result = branches.end(session, end);
         if (end.kind() == BranchEnd.FAIL || result.code() != XAResource.XA_OK) {
-            responses.whenFlagged(connection, socket -> respond(connection, session, request, result));
+            responses.whenFlagged(connection, _ -> respond(connection, session, request, result));
         } else {
             respond(connection, session, request, result);
         }

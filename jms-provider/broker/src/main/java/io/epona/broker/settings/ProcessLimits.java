@@ -27,7 +27,7 @@ public final class ProcessLimits {
             // The management beans would lengthen every start.
             Matcher limit = OPEN_FILES.matcher(Files.readString(Path.of("/proc/self/limits")));
             return limit.find() ? Long.parseLong(limit.group(1)) : Integer.MAX_VALUE;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return maxOpenFilesOfBean();
         }
     }
@@ -38,7 +38,7 @@ public final class ProcessLimits {
                             && unix.getMaxFileDescriptorCount() > 0
                     ? unix.getMaxFileDescriptorCount()
                     : Integer.MAX_VALUE;
-        } catch (NoClassDefFoundError e) {
+        } catch (NoClassDefFoundError _) {
             // The runtime image has no management modules.
             return Integer.MAX_VALUE;
         }
@@ -48,7 +48,7 @@ public final class ProcessLimits {
     static int openFileCount() {
         try {
             return FileStatus.list(Path.of("/dev/fd")).size();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return 0;
         }
     }

@@ -43,7 +43,7 @@ public final class LocalSite implements AutoCloseable {
      * Replays the outcome of the last attempt to reach the other site to a new agent, so that a new leader need not
      * wait for an attempt of its own.
      */
-    private volatile Consumer<SiteAgent> lastAttempt = agent -> {};
+    private volatile Consumer<SiteAgent> lastAttempt = _ -> {};
 
     private volatile SiteConfiguration configuration;
     private volatile Supplier<String> fileCheck = () -> "";

@@ -85,7 +85,7 @@ public final class SiteAgentRunner implements AutoCloseable {
 
     /** See {@link LocalSite#call}. */
     <T> Optional<T> call(Call<T> call) throws RequestRejectedException {
-        PendingCall<T> pending = new PendingCall<>(ignored -> callAndPublish(call), new CompletableFuture<>());
+        PendingCall<T> pending = new PendingCall<>(_ -> callAndPublish(call), new CompletableFuture<>());
         calls.add(pending);
         try {
             // The owner may have run the call already, and closed because of it.
@@ -96,9 +96,9 @@ public final class SiteAgentRunner implements AutoCloseable {
             return pending.result().get(CALL_TIMEOUT_MS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw (RequestRejectedException) e.getCause();
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             return Optional.empty();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return Optional.empty();
         } finally {
@@ -159,7 +159,7 @@ public final class SiteAgentRunner implements AutoCloseable {
         wakeUp = () -> {
             try {
                 loop.schedule(0, runCalls);
-            } catch (RejectedExecutionException e) {
+            } catch (RejectedExecutionException _) {
                 // The thread that has stopped the event loop runs the call, or cancels it.
             }
         };
@@ -249,7 +249,7 @@ public final class SiteAgentRunner implements AutoCloseable {
 
     /** Queues a task of the journal like a call for which nobody waits. */
     private void schedule(long delayMs, Runnable task) {
-        Call<Boolean> call = ignored -> {
+        Call<Boolean> call = _ -> {
             task.run();
             return true;
         };

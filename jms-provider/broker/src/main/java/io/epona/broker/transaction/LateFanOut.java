@@ -32,7 +32,7 @@ final class LateFanOut {
     void onSend(SendDestination destination, boolean isIndexed) {
         if (!destination.isQueue()) {
             byTopic = byTopic == null ? new HashMap<>() : byTopic;
-            Sends sends = byTopic.computeIfAbsent(destination, topic -> new Sends());
+            Sends sends = byTopic.computeIfAbsent(destination, _ -> new Sends());
             sends.count++;
             // A message's first entry is charged with its send.
             sends.entryCount += Math.max(1, destination.maxFanOut());

@@ -35,7 +35,7 @@ public final class SendKeyReader {
     /** @param producers the branch's sessions */
     public SendKeys keysOf(XaBranchWork work, LongArrayList producers) {
         SendKeys keys = new SendKeys(producers.toLongArray());
-        work.forEachSent((message, send) -> add(keys, message));
+        work.forEachSent((message, _) -> add(keys, message));
         work.spilledSends().forEach(spilled -> addSpilled(keys, spilled.transaction()));
         return keys;
     }

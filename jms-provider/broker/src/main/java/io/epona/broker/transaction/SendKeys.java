@@ -44,7 +44,7 @@ public final class SendKeys {
     }
 
     private LongHashSet keysOf(String destination, boolean isQueue) {
-        return (isQueue ? byQueue : byTopic).computeIfAbsent(destination, name -> new LongHashSet());
+        return (isQueue ? byQueue : byTopic).computeIfAbsent(destination, _ -> new LongHashSet());
     }
 
     /** Whether they include the key of a session's message. */

@@ -348,7 +348,7 @@ public final class TransactionSendBuffer {
     /** Publishes the sends, within the caller's record group. */
     public void publish(SendingConnectionIdentity sender) {
         firstNumber = router.numbers().last() + 1;
-        router.publishTransacted(targets, this::stored, index -> sender);
+        router.publishTransacted(targets, this::stored, _ -> sender);
         if (large != null) {
             largeCommit.run();
             largeCommit = null;

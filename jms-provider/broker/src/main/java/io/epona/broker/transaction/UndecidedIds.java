@@ -71,7 +71,7 @@ public final class UndecidedIds {
             }
         });
         branches.forEach(work -> {
-            work.forEachSent((message, send) -> add(message, ids));
+            work.forEachSent((message, _) -> add(message, ids));
             work.spilledSends()
                     .forEach(
                             sends -> ids.addAll(spilled.get(sends.transaction()).ids()));

@@ -104,7 +104,7 @@ public final class XaBranchWork {
     /** Sets the recovered sender, which {@code noLocal} subscriptions need at commit. */
     public void restoreSender(SendingConnectionIdentity sender) {
         XaBranchSend send = new XaBranchSend(null, sender);
-        sends.replaceAll(unknown -> send);
+        sends.replaceAll(_ -> send);
     }
 
     public boolean hasLarge() {
@@ -118,7 +118,7 @@ public final class XaBranchWork {
 
     /** Also blocks the message's group: no other transaction may overtake this one, which can still roll back. */
     public void addConsumed(MessageQueue queue, QueueEntryChunk chunk, int index) {
-        consumed.computeIfAbsent(queue, key -> new XaLockedMessages()).add(chunk, index);
+        consumed.computeIfAbsent(queue, _ -> new XaLockedMessages()).add(chunk, index);
         hasGroups |= chunk.group(index) != MessageGroupKey.NONE;
         chunk.holdGroup(index);
     }

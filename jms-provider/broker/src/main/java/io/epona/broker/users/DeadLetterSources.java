@@ -29,7 +29,7 @@ public final class DeadLetterSources {
             List.of(Protocol.TEMPORARY_PREFIX + "id", Protocol.TEMPORARY_PREFIX + "shard0.id");
 
     /** Knows no dead-letter queues, so that the first matching rule decides about every queue. */
-    public static final DeadLetterSources NONE = new DeadLetterSources(Map::of, topic -> false);
+    public static final DeadLetterSources NONE = new DeadLetterSources(Map::of, _ -> false);
 
     /** The sources under the default settings. */
     static final DeadLetterSources DEFAULT = of(DestinationSettings.DEFAULT);
@@ -65,7 +65,7 @@ public final class DeadLetterSources {
 
     /** Returns the sources that these settings name, without those that only a running broker knows. */
     public static DeadLetterSources of(DestinationSettings settings) {
-        return new DeadLetterSources(settings, Map::of, topic -> false);
+        return new DeadLetterSources(settings, Map::of, _ -> false);
     }
 
     private void add(DeliveryPolicy policy, List<PermissionScope> sources) {
@@ -77,7 +77,7 @@ public final class DeadLetterSources {
         if (target.indexOf(QueueTemplates.PLACEHOLDER) >= 0) {
             templates.add(target);
         } else if (!target.isEmpty()) {
-            ofSharedQueues.computeIfAbsent(target, name -> new ArrayList<>()).addAll(sources);
+            ofSharedQueues.computeIfAbsent(target, _ -> new ArrayList<>()).addAll(sources);
         }
     }
 

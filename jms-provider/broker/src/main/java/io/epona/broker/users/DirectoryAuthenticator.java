@@ -152,7 +152,7 @@ public final class DirectoryAuthenticator {
         }
         Lookup lookup = new Lookup(submit(mechanism, () -> query(mechanism, name, secret, fingerprint)), nowNs);
         lookups.put(key, lookup);
-        lookup.user().whenComplete((user, failure) -> {
+        lookup.user().whenComplete((_, failure) -> {
             if (failure != null || cacheNs == 0) {
                 forget(key, lookup);
             }
@@ -178,7 +178,7 @@ public final class DirectoryAuthenticator {
         long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Protocol.HANDSHAKE_TIMEOUT_MS);
         try {
             return CompletableFuture.supplyAsync(() -> run(mechanism, work, deadlineNs), pools.get(mechanism));
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             return CompletableFuture.failedFuture(
                     unavailable(mechanism, new IOException("too many logins are waiting: limit=" + QUEUE_LIMIT)));
         }

@@ -33,7 +33,7 @@ public record DirectorySettings(
             return group.contains("=")
                     ? Optional.of(new LdapName(group)).filter(dn -> dn.size() > 1)
                     : Optional.empty();
-        } catch (InvalidNameException | IllegalArgumentException | IndexOutOfBoundsException e) {
+        } catch (InvalidNameException | IllegalArgumentException | IndexOutOfBoundsException _) {
             // The parser throws each of these for some malformed names.
             return Optional.empty();
         }
@@ -43,7 +43,7 @@ public record DirectorySettings(
         Map<LdapName, Set<String>> rolesByDn = new HashMap<>();
         rolesByGroup.forEach((group, roles) -> dnOf(group)
                 .ifPresent(dn ->
-                        rolesByDn.computeIfAbsent(dn, same -> new TreeSet<>()).addAll(roles)));
+                        rolesByDn.computeIfAbsent(dn, _ -> new TreeSet<>()).addAll(roles)));
         // The name of a group in a token may itself be a DN.
         Map<String, String> namesById = new HashMap<>(account.groupsByDn());
         Set<String> withDn = new HashSet<>(namesById.values());

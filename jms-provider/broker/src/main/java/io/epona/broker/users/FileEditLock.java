@@ -83,7 +83,7 @@ public final class FileEditLock implements Closeable {
         try {
             Files.createFile(
                     lockFile, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        } catch (FileAlreadyExistsException e) {
+        } catch (FileAlreadyExistsException _) {
             // Its attributes are still updated: the file may have a new owner.
         }
         try {
@@ -95,7 +95,7 @@ public final class FileEditLock implements Closeable {
             view.setPermissions(mode);
             view.setGroup(wanted.group());
             view.setOwner(wanted.owner());
-        } catch (FileSystemException e) {
+        } catch (FileSystemException _) {
             // The file does not exist yet, or this user may not change these attributes.
         }
     }

@@ -113,7 +113,7 @@ public final class PermissionRules {
         boolean isListOpen = false;
         for (String word : ValueText.words(text)) {
             if (isListOpen) {
-                words.set(words.size() - 1, words.get(words.size() - 1) + word);
+                words.set(words.size() - 1, words.getLast() + word);
             } else {
                 words.add(word);
             }

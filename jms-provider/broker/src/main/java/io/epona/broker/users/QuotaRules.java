@@ -69,7 +69,7 @@ public final class QuotaRules {
 
     private static Rule rule(EntryLine line) {
         List<String> words = ValueText.literalWords(ValueText.strip(line.text()));
-        String subject = words.get(0);
+        String subject = words.getFirst();
         checkSubject(subject);
         if (words.size() == 1) {
             throw new IllegalArgumentException("expected at least one quota, such as connections=10");
@@ -161,7 +161,7 @@ public final class QuotaRules {
             List<String> subjects = new ArrayList<>(List.of(PermissionRule.EVERYBODY, rule.subject()));
             roles.getOrDefault(rule.subject(), Set.of()).forEach(role -> subjects.add(ROLE + role));
             rule.values().forEach((quota, value) -> {
-                Map<String, Rule> bySubject = firstRules.computeIfAbsent(quota, key -> new HashMap<>());
+                Map<String, Rule> bySubject = firstRules.computeIfAbsent(quota, _ -> new HashMap<>());
                 subjects.stream()
                         .map(bySubject::get)
                         .filter(Objects::nonNull)

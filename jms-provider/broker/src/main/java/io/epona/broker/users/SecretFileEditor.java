@@ -100,7 +100,7 @@ final class SecretFileEditor {
             to.setAcl(from.getAcl());
             try {
                 to.setOwner(from.getOwner());
-            } catch (FileSystemException e) {
+            } catch (FileSystemException _) {
                 // Only an administrator may give a file away. The list still grants the former owner's access.
             }
         }
@@ -123,7 +123,7 @@ final class SecretFileEditor {
         try {
             // Copies what this process may set, including an access control list.
             Files.copy(target, draft, StandardCopyOption.COPY_ATTRIBUTES);
-        } catch (AccessDeniedException e) {
+        } catch (AccessDeniedException _) {
             return false;
         }
         Files.setPosixFilePermissions(draft, PRIVATE);

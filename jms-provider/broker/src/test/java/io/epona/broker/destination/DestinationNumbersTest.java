@@ -15,7 +15,7 @@ class DestinationNumbersTest {
     @Test
     void shouldPassOverTheNumbersOfDeletedDestinations() {
         for (int number : new int[] {3, 5, 1_000_000}) {
-            numbers.add(new MessageQueue(number, "q" + number, true, work -> {}));
+            numbers.add(new MessageQueue(number, "q" + number, true, _ -> {}));
             numbers.resumeAfter(number);
         }
 

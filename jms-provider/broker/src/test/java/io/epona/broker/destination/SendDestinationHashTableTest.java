@@ -21,7 +21,7 @@ class SendDestinationHashTableTest {
     }
 
     private void add(String name) {
-        SendDestination destination = SendDestination.of(new MessageQueue(1, name, true, work -> {}));
+        SendDestination destination = SendDestination.of(new MessageQueue(1, name, true, _ -> {}));
         table.add(destination);
         expected.put(name, destination);
     }

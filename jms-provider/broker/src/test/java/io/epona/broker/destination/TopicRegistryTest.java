@@ -29,7 +29,7 @@ class TopicRegistryTest {
     }
 
     private MessageQueue subscribe(Topic topic, SubscriptionFilter filter) {
-        MessageQueue queue = new MessageQueue(++lastNumber, topic.name(), true, work -> {});
+        MessageQueue queue = new MessageQueue(++lastNumber, topic.name(), true, _ -> {});
         topic.add(queue, filter);
         return queue;
     }

@@ -21,7 +21,7 @@ class TopicSelectorIndexTest {
     private final Topic topic = topics.add(1, "a.b");
 
     private static MessageQueue subscribe(Topic target, String selector) {
-        MessageQueue queue = new MessageQueue(0, target.name(), true, work -> {});
+        MessageQueue queue = new MessageQueue(0, target.name(), true, _ -> {});
         target.add(queue, new SubscriptionFilter(selector == null ? null : RandomSelectors.parse(selector), null));
         return queue;
     }

@@ -56,7 +56,7 @@ class ConsistencyCheckTest {
                 settings,
                 new DestinationPolicyResolver(settings.destinations()),
                 new DeadlineHeap<>(),
-                work -> {},
+                _ -> {},
                 () -> 1);
         state.open(journal);
         memory = state.memory();
@@ -67,7 +67,7 @@ class ConsistencyCheckTest {
         slot = memory.store(new StoredMessage(body, 0, LENGTH));
         queue.add(2, ~slot, LENGTH, 0, 0, 0, TRAITS);
         chunk = queue.entries().chunkAfter(0, 0);
-        assertEquals(List.of(), audit(none -> {}));
+        assertEquals(List.of(), audit(_ -> {}));
     }
 
     private long append(int length) {
@@ -85,7 +85,7 @@ class ConsistencyCheckTest {
     }
 
     private void assertFinds(String problem) {
-        assertFinds(problem, none -> {});
+        assertFinds(problem, _ -> {});
     }
 
     private void assertFinds(String problem, Consumer<ReferenceCountCheck> clients) {
@@ -103,7 +103,7 @@ class ConsistencyCheckTest {
     void shouldFindAReferenceCountedInTheWrongSegment() {
         journal.release(position, SHARE);
         journal.retain(appendToNextSegment(), SHARE);
-        assertEquals(2, audit(none -> {}).size());
+        assertEquals(2, audit(_ -> {}).size());
     }
 
     @Test
@@ -128,14 +128,14 @@ class ConsistencyCheckTest {
 
     @Test
     void shouldFindAMessageInFlightThatNobodyHolds() {
-        ReclaimedMessageLocks.lockNumber(queue, 1, (locked, index) -> {});
+        ReclaimedMessageLocks.lockNumber(queue, 1, (_, _) -> {});
         assertFinds("count of held messages differs: queue=orders");
         assertEquals(List.of(), audit(check -> check.addInFlight(chunk, 0)));
     }
 
     @Test
     void shouldFindAMessageWithTwoHolders() {
-        ReclaimedMessageLocks.lockNumber(queue, 1, (locked, index) -> {});
+        ReclaimedMessageLocks.lockNumber(queue, 1, (_, _) -> {});
         assertFinds("message has two holders", check -> {
             check.addInFlight(chunk, 0);
             check.addInFlight(chunk, 0);

@@ -79,7 +79,7 @@ class MissingOldSegmentsCheckTest {
     @Test
     void shouldAcceptAnyStartAfterADropOfTheBaselineVersionUnlessAQueueIsUnknown() {
         dropInVersion6();
-        MessageQueue nameless = new MessageQueue(1, "number 1", true, queue -> {});
+        MessageQueue nameless = new MessageQueue(1, "number 1", true, _ -> {});
         assertDoesNotThrow(() -> check(nameless));
 
         nameless.add(1, BASE + 72, 1, 0, 0, 0, QueueEntryAttributes.of(1, false, 0));

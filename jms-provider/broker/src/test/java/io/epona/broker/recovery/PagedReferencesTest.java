@@ -44,11 +44,7 @@ class PagedReferencesTest implements DurabilityListener {
                     CoreSettings.XaSettings.DEFAULT)
             .with(new QueueMemorySettings(CHUNK_CAPACITY, 0, SimulatedScratchFile::new));
     private final BrokerState state = BrokerState.empty(
-            settings,
-            new DestinationPolicyResolver(settings.destinations()),
-            new DeadlineHeap<>(),
-            work -> {},
-            () -> 1);
+            settings, new DestinationPolicyResolver(settings.destinations()), new DeadlineHeap<>(), _ -> {}, () -> 1);
 
     @Override
     public void onDurable(long position) {
@@ -64,7 +60,7 @@ class PagedReferencesTest implements DurabilityListener {
     void shouldCountAChunkForItsOldestSegmentUntilItIsPagedIn(@TempDir Path directory) throws Exception {
         JournalConfig config =
                 JournalConfig.builder(directory).segmentLength(SEGMENT_LENGTH).build();
-        try (SegmentJournal journal = SegmentJournal.open(config, view -> {}, this)) {
+        try (SegmentJournal journal = SegmentJournal.open(config, _ -> {}, this)) {
             MessageQueue queue = state.destinations().tables().addQueue(1, "orders", 0);
             for (int number = 1; number <= CHUNKS * CHUNK_CAPACITY; number++) {
                 journal.claim(1, 0, LENGTH);
@@ -77,7 +73,7 @@ class PagedReferencesTest implements DurabilityListener {
 
             assertEquals(0, state.destinations().queueMemory().pager().readCount());
             assertEquals(CHUNK_CAPACITY, journal.referenceCount(journal.oldestPosition()));
-            assertEquals(List.of(), new ConsistencyCheck(state, journal, List.of()).run(none -> {}));
+            assertEquals(List.of(), new ConsistencyCheck(state, journal, List.of()).run(_ -> {}));
             assertEquals(3, journal.referenceCount(journal.oldestPosition()));
         }
     }
@@ -87,7 +83,7 @@ class PagedReferencesTest implements DurabilityListener {
         JournalConfig config =
                 JournalConfig.builder(directory).segmentLength(SEGMENT_LENGTH).build();
         var content = new GeneratedMessageEncoder.MessageContent(true, "orders", "", Map.of(), "");
-        try (SegmentJournal journal = SegmentJournal.open(config, view -> {}, this)) {
+        try (SegmentJournal journal = SegmentJournal.open(config, _ -> {}, this)) {
             JournalEffectWriter effects = new JournalEffectWriter(Durability.FSYNC);
             effects.open(journal);
             LargeTransactionRecordEncoder encoder = new LargeTransactionRecordEncoder(effects);

@@ -97,7 +97,7 @@ class BatchChainTest {
         SimulatedCluster cluster = new SimulatedCluster(() -> 0, () -> 0);
         JournalConfig config =
                 JournalConfig.builder(directory).segmentLength(64 * 1024).build();
-        Journal leader = cluster.takeOver(new SimulatedStore(config, () -> 0, () -> {}), view -> {}, DEAF);
+        Journal leader = cluster.takeOver(new SimulatedStore(config, () -> 0, () -> {}), _ -> {}, DEAF);
         leader.claim(TYPE, ReplicationBatchHeader.SINCE_VERSION, 1).putByte(leader.claimOffset(), (byte) 'a');
         leader.commit(true);
 
@@ -133,7 +133,7 @@ class BatchChainTest {
     void shouldDistinguishATornBatchFromRecordsOfAnotherWriter() throws Exception {
         long hash = apply(1, batch(CLUSTER, 0, "a")).hash();
         try (SegmentJournal journal =
-                SegmentJournal.open(JournalConfig.builder(directory).build(), view -> {}, DEAF)) {
+                SegmentJournal.open(JournalConfig.builder(directory).build(), _ -> {}, DEAF)) {
             journal.claim(TYPE, ReplicationBatchHeader.SINCE_VERSION, 1).putByte(journal.claimOffset(), (byte) 'b');
             journal.commit(true);
         }

@@ -81,7 +81,7 @@ class AbandonedDeliveryTest {
 
         for (int delivery = 2; delivery <= MAX_DELIVERIES; delivery++) {
             assertEquals(0, deadCount());
-            assertEquals(delivery, run(worker, 0).get(0).count());
+            assertEquals(delivery, run(worker, 0).getFirst().count());
         }
 
         assertEquals(1, deadCount());
@@ -103,7 +103,7 @@ class AbandonedDeliveryTest {
 
     @Test
     void shouldKeepAJobThatIsPassedAlongAFleetThatShutsDown() {
-        String job = send(NORMAL, 1).get(0);
+        String job = send(NORMAL, 1).getFirst();
 
         for (int incarnation = 0; incarnation < 20; incarnation++) {
             send(URGENT, 2);
@@ -113,7 +113,7 @@ class AbandonedDeliveryTest {
         simulation.setClock(simulation.nowMs() + 60_000);
         List<ObservedDelivery> left = run(GATEWAY, 0);
         assertFalse(left.isEmpty());
-        assertEquals(job, left.get(0).id());
+        assertEquals(job, left.getFirst().id());
     }
 
     @Test

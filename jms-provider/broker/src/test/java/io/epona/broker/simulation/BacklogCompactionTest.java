@@ -81,7 +81,7 @@ class BacklogCompactionTest {
 
     /** The simulated pipeline takes one task at a time and gets one for each fsync, so removals would lag. */
     private void removeDroppedSegments() {
-        IntStream.range(0, 20).forEach(task -> broker.drainPipeline());
+        IntStream.range(0, 20).forEach(_ -> broker.drainPipeline());
     }
 
     /** The first queue of each copy in the log. */
@@ -152,7 +152,7 @@ class BacklogCompactionTest {
         enableSorting(SimulatedSite.SORT_DELAY_MS);
 
         broker.await(() -> broker.core().sorter().copiedLength() > 0, "first copies");
-        disk.drain(QUEUES.get(0), 100);
+        disk.drain(QUEUES.getFirst(), 100);
         for (int i = 0; i < 3; i++) {
             long copied = broker.core().sorter().copiedLength();
             disk.send(QUEUES, COUNT, LENGTH);
@@ -220,7 +220,7 @@ class BacklogCompactionTest {
 
         assertTrue(disk.journal().oldestPosition() > 5L * SEGMENT_LENGTH);
         for (int number = 1; number < 2 * COUNT; number += COUNT / 4) {
-            assertTrue(disk.isStored(QUEUES.get(0), number), "number=" + number);
+            assertTrue(disk.isStored(QUEUES.getFirst(), number), "number=" + number);
         }
         assertTrue(disk.isStored(STREAM, 2 * COUNT + 40));
         assertFalse(disk.isStored(STREAM, 1));
@@ -239,7 +239,7 @@ class BacklogCompactionTest {
         int foundCount = countFound("waiting") + countFound("gone");
         long start = disk.journal().oldestPosition();
 
-        disk.drain(QUEUES.get(0), 100);
+        disk.drain(QUEUES.getFirst(), 100);
 
         assertTrue(start > 0);
         assertEquals(start, disk.journal().oldestPosition());
@@ -348,7 +348,7 @@ class BacklogCompactionTest {
         disk.vary((number, message) -> with(message, 4, number % 5 == 0 ? 0 : soonMs, ""));
         // Another queue's messages widen the span of each chunk, so that its entries are examined.
         for (int i = 0; i < 4; i++) {
-            disk.send(List.of(QUEUES.get(0)), COUNT / 4, LENGTH);
+            disk.send(List.of(QUEUES.getFirst()), COUNT / 4, LENGTH);
             disk.send(List.of(STREAM), 8, SEGMENT_LENGTH / 2);
         }
 
@@ -361,7 +361,7 @@ class BacklogCompactionTest {
     void shouldLeaveScatteredMessagesThatExpireSoon() {
         start(Seeds.any(), 40, false);
         long soonMs = disk.simulation().nowMs() + 50_000;
-        disk.vary((number, message) -> with(message, 4, soonMs, ""));
+        disk.vary((_, message) -> with(message, 4, soonMs, ""));
         disk.send(QUEUES, COUNT, LENGTH);
 
         sort();
@@ -375,7 +375,7 @@ class BacklogCompactionTest {
         enableSorting(1_000);
 
         for (int i = 0; i < 8; i++) {
-            new WireAdmin(disk.simulation()).purge(QUEUES.get(0), ModelSelector.ALL, 5);
+            new WireAdmin(disk.simulation()).purge(QUEUES.getFirst(), ModelSelector.ALL, 5);
             broker.idle(500);
         }
 

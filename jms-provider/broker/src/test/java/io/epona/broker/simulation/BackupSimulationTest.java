@@ -284,7 +284,7 @@ class BackupSimulationTest implements BackupProgress {
 
         assertFails("too many backups", source::begin);
 
-        source.end(snapshots.get(0).id());
+        source.end(snapshots.getFirst().id());
         assertFalse(snapshots.contains(source.begin()));
     }
 

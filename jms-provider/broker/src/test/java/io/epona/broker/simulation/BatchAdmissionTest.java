@@ -158,7 +158,7 @@ class BatchAdmissionTest {
     }
 
     private Journal counting(Journal journal) {
-        InvocationHandler handler = (proxy, method, arguments) -> {
+        InvocationHandler handler = (_, method, arguments) -> {
             if (!method.getName().equals("hasRoomFor")) {
                 return method.invoke(journal, arguments);
             }

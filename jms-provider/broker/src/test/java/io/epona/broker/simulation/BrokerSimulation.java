@@ -194,7 +194,7 @@ final class BrokerSimulation implements FaultDriver {
     <T> T repeating(List<ObservedDelivery> settling, Supplier<T> call) {
         try {
             return call.get();
-        } catch (SimulatedCrash crash) {
+        } catch (SimulatedCrash _) {
             hasCrashed = true;
             broker.restart(broker.anyCrash());
             resumeAllBut(setup.withGateways(Set.of()), settling);

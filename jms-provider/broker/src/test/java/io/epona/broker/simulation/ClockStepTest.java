@@ -52,7 +52,7 @@ class ClockStepTest {
         SeededTestMessageBody body = new SeededTestMessageBody(1, 10);
         ModelMessage message = new ModelMessage(
                 id, ORDERS, isPersistent, 4, deliveryTimeMs, expirationMs, ModelMessageProperties.NONE, body);
-        assertTrue(clients.send(SESSION, List.of(message)).get(0).isAccepted());
+        assertTrue(clients.send(SESSION, List.of(message)).getFirst().isAccepted());
     }
 
     private void send(String id) {

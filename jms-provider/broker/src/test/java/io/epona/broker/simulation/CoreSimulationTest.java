@@ -230,14 +230,14 @@ class CoreSimulationTest {
         BrokerDriver real = new SimulationDriver(setup, coverage);
         ClientDriver clients = proxy(
                 ClientDriver.class,
-                (self, method, arguments) -> "send".equals(method.getName())
+                (_, method, arguments) -> "send".equals(method.getName())
                                 && arguments[1] instanceof List<?> messages
                                 && messages.size() > 6
                         ? Collections.nCopies(messages.size(), BrokerResponse.ACCEPTED)
                         : method.invoke(real.clients(), arguments));
         return proxy(
                 BrokerDriver.class,
-                (self, method, arguments) ->
+                (_, method, arguments) ->
                         "clients".equals(method.getName()) ? clients : method.invoke(real, arguments));
     }
 

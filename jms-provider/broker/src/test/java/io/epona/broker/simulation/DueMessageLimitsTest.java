@@ -90,7 +90,7 @@ class DueMessageLimitsTest {
     }
 
     private boolean send(ModelMessage message) {
-        return clients.send(SENDER, List.of(message)).get(0).isAccepted();
+        return clients.send(SENDER, List.of(message)).getFirst().isAccepted();
     }
 
     private List<String> queued() {

@@ -56,7 +56,7 @@ class FineNumbersTest {
         for (ModelDestinationName destination : List.of(MARKS, AGED)) {
             ModelMessage message = new ModelMessage(
                     id, destination, true, 4, 0, 0, ModelMessageProperties.NONE, new SeededTestMessageBody(1, 10));
-            assertTrue(clients.send(SESSION, List.of(message)).get(0).isAccepted());
+            assertTrue(clients.send(SESSION, List.of(message)).getFirst().isAccepted());
         }
         return broker.nowMs();
     }
@@ -64,7 +64,7 @@ class FineNumbersTest {
     private void flood(MeteredClient producer) {
         byte[] batch = WireBatches.of(
                 IntStream.range(0, BATCH_SIZE)
-                        .mapToObj(i -> WireClient.message(BULK.name(), ""))
+                        .mapToObj(_ -> WireClient.message(BULK.name(), ""))
                         .toList(),
                 false);
         long endNs = broker.loop().nowNs();

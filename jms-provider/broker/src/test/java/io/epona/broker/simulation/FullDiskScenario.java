@@ -62,7 +62,7 @@ final class FullDiskScenario {
     private int lastConsumer;
     private int lastQueue;
     private long expirationMs;
-    private BiFunction<Integer, ModelMessage, ModelMessage> variation = (number, message) -> message;
+    private BiFunction<Integer, ModelMessage, ModelMessage> variation = (_, message) -> message;
 
     FullDiskScenario(long seed, int segments) {
         this(seed, segments, false);
@@ -188,7 +188,7 @@ final class FullDiskScenario {
     }
 
     private List<String> ledgerOf(ModelDestinationName destination) {
-        return ledger.computeIfAbsent(destination, key -> new ArrayList<>());
+        return ledger.computeIfAbsent(destination, _ -> new ArrayList<>());
     }
 
     /** Sends until the log has grown by this much. */

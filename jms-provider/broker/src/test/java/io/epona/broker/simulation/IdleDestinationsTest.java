@@ -58,8 +58,9 @@ class IdleDestinationsTest {
 
     /** Leaves the destination empty. */
     private void use(ModelDestinationName destination) {
-        assertTrue(
-                clients.send(SESSION, List.of(message(destination, 0))).get(0).isAccepted());
+        assertTrue(clients.send(SESSION, List.of(message(destination, 0)))
+                .getFirst()
+                .isAccepted());
         if (!destination.isTopic()) {
             admin.purge(destination, ModelSelector.ALL, Integer.MAX_VALUE);
         }

@@ -30,7 +30,7 @@ class SearchDuringCompactionTest {
         broker = disk.simulation().broker;
         readers = broker.site().store().readers();
         admin = new WireAdmin(disk.simulation());
-        disk.vary((index, message) -> {
+        disk.vary((_, message) -> {
             lastKept = message.destination().equals(KEPT) ? message : lastKept;
             return message;
         });

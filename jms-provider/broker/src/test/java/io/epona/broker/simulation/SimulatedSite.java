@@ -61,7 +61,7 @@ final class SimulatedSite implements DurabilityListener {
     private BrokerCore core;
     private Runnable onDiskOperation = () -> {};
     private Runnable observer = () -> {};
-    private Predicate<String> isExpectedFailure = message -> false;
+    private Predicate<String> isExpectedFailure = _ -> false;
     private int effectsVersion = EffectsSchemaVersions.SUPPORTED;
     private SiteConfiguration configuration = SiteConfiguration.UNKNOWN;
     private int operationsUntilCrash;
@@ -77,7 +77,7 @@ final class SimulatedSite implements DurabilityListener {
         cluster = isCluster ? new SimulatedCluster(clock, loop::nowNs) : null;
         nodes.add(newStore());
         nodes.add(newStore());
-        store = nodes.get(0);
+        store = nodes.getFirst();
     }
 
     private SimulatedStore newStore() {
@@ -153,7 +153,7 @@ final class SimulatedSite implements DurabilityListener {
         recoveryCompactionCount = core.queueMemory().compactor().compactionCount();
         recoveryPageCount =
                 core.queueMemory().isPaged() ? core.queueMemory().pager().pageCount() : 0;
-        core.setReloader((origin, onDone) -> {
+        core.setReloader((_, onDone) -> {
             core.changeUsers(settings.core().users());
             onDone.accept(null);
         });
@@ -218,7 +218,7 @@ final class SimulatedSite implements DurabilityListener {
 
     /** As {@code epona restore} does, and as its operator must. */
     private void leaveDeployment(SiteState original) throws JournalOpenException {
-        try (Journal restored = store.open(view -> {}, this)) {
+        try (Journal restored = store.open(_ -> {}, this)) {
             SiteStore.override(original.restored(), restored);
         }
         setStartsAsStandby(false);
@@ -369,7 +369,7 @@ final class SimulatedSite implements DurabilityListener {
     /** Begins a graceful shutdown of a serving site, which stays up while it ships the end of its log. */
     void shutDown() {
         if (isServing()) {
-            call(running -> stopCore());
+            call(_ -> stopCore());
         }
     }
 

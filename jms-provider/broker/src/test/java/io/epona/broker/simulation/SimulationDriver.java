@@ -70,7 +70,7 @@ final class SimulationDriver implements BrokerDriver {
                 && (thrown.getThrowable() instanceof SimulatedCrash
                         || thrown.getThrowable().getCause() instanceof SimulatedCrash));
         if (!errors.list.isEmpty()) {
-            ILoggingEvent first = errors.list.get(0);
+            ILoggingEvent first = errors.list.getFirst();
             throw new AssertionError(
                     first.getFormattedMessage(),
                     first.getThrowableProxy() instanceof ThrowableProxy thrown ? thrown.getThrowable() : null);

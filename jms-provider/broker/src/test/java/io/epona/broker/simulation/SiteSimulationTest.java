@@ -87,7 +87,7 @@ class SiteSimulationTest {
                 } else {
                     scenario.sites.idle(random.nextInt(500));
                 }
-            } catch (SimulatedNode.SiteLostException e) {
+            } catch (SimulatedNode.SiteLostException _) {
                 isConnected = false;
             }
         }

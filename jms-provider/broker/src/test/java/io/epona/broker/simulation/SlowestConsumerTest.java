@@ -55,6 +55,6 @@ class SlowestConsumerTest {
         return clients.send(
                         SESSION,
                         List.of(new ModelMessage(id, ORDERS, true, 4, 0, 0, ModelMessageProperties.NONE, body)))
-                .get(0);
+                .getFirst();
     }
 }

@@ -124,7 +124,7 @@ class UnjournaledTopicTest {
         List<String> ids = new ArrayList<>();
         for (int i = from; i < end; i++) {
             ModelMessage message = message(destination, i, LENGTH);
-            assertTrue(clients.send(SESSION, List.of(message)).get(0).isAccepted());
+            assertTrue(clients.send(SESSION, List.of(message)).getFirst().isAccepted());
             ids.add(message.id());
         }
         return ids;

@@ -337,8 +337,8 @@ final class WireAdmin implements AdminDriver {
         List<Row> all = new ArrayList<>();
         boolean isComplete = false;
         while (!isComplete) {
-            WireConnection.Frame frame = wire.ask(page.apply(all.isEmpty() ? null : all.get(all.size() - 1)))
-                    .accepted();
+            WireConnection.Frame frame =
+                    wire.ask(page.apply(all.isEmpty() ? null : all.getLast())).accepted();
             DestinationsListedDecoder listed =
                     new DestinationsListedDecoder().wrapAndApplyHeader(frame.buffer(), 0, frame.header());
             isComplete = listed.complete() != 0;

@@ -41,7 +41,7 @@ final class WireBatches {
 
     /** The batch of these messages in session 1, without a sequence. */
     static byte[] of(List<byte[]> messages, boolean isTransacted) {
-        byte[] first = messages.get(0);
+        byte[] first = messages.getFirst();
         NioBuffer buffer = NioBuffer.growable(1024);
         int length = new SendEncoder()
                 .wrapAndApplyHeader(buffer, 0, WireConnection.HEADER)

@@ -56,7 +56,7 @@ final class WireClients implements ClientDriver {
         if (simulation.broker.journal().isFull() && !session.hasCredit()) {
             // With disk and memory both full, a producer waits; this one gives up without sending.
             return messages.stream()
-                    .map(message -> new BrokerResponse(0, "no credit"))
+                    .map(_ -> new BrokerResponse(0, "no credit"))
                     .toList();
         }
         List<byte[]> encoded = messages.stream().map(WireMessages::encode).toList();
@@ -265,7 +265,7 @@ final class WireClients implements ClientDriver {
     @Override
     public List<ObservedDelivery> load(List<ObservedDelivery> deliveries, ModelSessionId session, int id) {
         WireApplication client = simulation.client(session.client());
-        WireConsumer source = client.consumers.get(deliveries.get(0).consumer());
+        WireConsumer source = client.consumers.get(deliveries.getFirst().consumer());
         client.wire
                 .ask(request -> {
                     LoadEncoder frame = new LoadEncoder()

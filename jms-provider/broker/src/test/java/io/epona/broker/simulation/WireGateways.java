@@ -25,7 +25,7 @@ final class WireGateways implements GatewayDriver {
 
     @Override
     public void fail(List<ObservedDelivery> deliveries, DeliveryFailure failure) {
-        ObservedDelivery first = deliveries.get(0);
+        ObservedDelivery first = deliveries.getFirst();
         WireApplication client = simulation.ownerOf(first.consumer());
         FailDeliveriesEncoder frame = new FailDeliveriesEncoder()
                 .wrapAndApplyHeader(client.wire.buffer(), 0, WireConnection.HEADER)
@@ -38,7 +38,7 @@ final class WireGateways implements GatewayDriver {
             frame.rangesCount(1)
                     .next()
                     .from(first.tag())
-                    .to(deliveries.get(deliveries.size() - 1).tag());
+                    .to(deliveries.getLast().tag());
         } else {
             FailDeliveriesEncoder.RangesEncoder ranges = frame.rangesCount(deliveries.size());
             deliveries.forEach(delivery -> ranges.next().from(delivery.tag()).to(delivery.tag()));

@@ -246,7 +246,7 @@ final class WireSession {
     private static List<Range> ranges(List<ObservedDelivery> deliveries) {
         List<Range> ranges = new ArrayList<>();
         for (ObservedDelivery delivery : deliveries) {
-            Range last = ranges.isEmpty() ? null : ranges.get(ranges.size() - 1);
+            Range last = ranges.isEmpty() ? null : ranges.getLast();
             if (last != null && last.consumer() == delivery.consumer() && last.to() + 1 == delivery.tag()) {
                 ranges.set(ranges.size() - 1, new Range(last.consumer(), last.from(), delivery.tag()));
             } else {

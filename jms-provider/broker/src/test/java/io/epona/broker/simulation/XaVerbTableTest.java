@@ -147,8 +147,8 @@ class XaVerbTableTest {
         List<String[]> rows = table.lines().map(line -> line.split(" +")).toList();
         List<DynamicTest> tests = new ArrayList<>();
         for (String[] row : rows.subList(1, rows.size())) {
-            for (int i = 1; i < rows.get(0).length; i++) {
-                Situation before = Situation.valueOf(rows.get(0)[i]);
+            for (int i = 1; i < rows.getFirst().length; i++) {
+                Situation before = Situation.valueOf(rows.getFirst()[i]);
                 String[] cell = row[i].split(":");
                 if (!isRestarted || before.isPrepared()) {
                     tests.add(DynamicTest.dynamicTest(

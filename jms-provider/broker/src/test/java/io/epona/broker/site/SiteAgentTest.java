@@ -81,7 +81,7 @@ class SiteAgentTest {
                 SETTINGS,
                 new DestinationPolicyResolver(DestinationSettings.DEFAULT),
                 new DeadlineHeap<>(),
-                queue -> {},
+                _ -> {},
                 () -> nowMs);
         private final BrokerRecovery recovery = new BrokerRecovery(state);
         private final Journal journal;
@@ -292,7 +292,7 @@ class SiteAgentTest {
         east.ask(west);
         east.agent.switchOver();
         try (SiteAgentRunner runner = new SiteAgentRunner(east.agent)) {
-            String message = assertThrows(JournalOpenException.class, () -> runner.finish(timeoutMs -> false))
+            String message = assertThrows(JournalOpenException.class, () -> runner.finish(_ -> false))
                     .getMessage();
             assertTrue(message.contains("the event loop has not stopped"), message);
             assertEquals(SitePhase.STOPPING, east.agent.phase());
@@ -313,7 +313,7 @@ class SiteAgentTest {
         SiteRequest fromStart =
                 new SiteRequest(west.agent.status(), Optional.of(new SiteRequest.Fetch(MarkId.NONE, LogOffset.NONE)));
         // The event loop stops before it learns that the read has ended.
-        east.agent.attach((delayMs, task) -> {});
+        east.agent.attach((_, _) -> {});
         BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
         try (SiteAgentRunner runner = new SiteAgentRunner(east.agent)) {
             runner.serveOn(loopOf(tasks), () -> {});
@@ -330,7 +330,7 @@ class SiteAgentTest {
             assertFalse(response.isDone());
 
             east.agent.seal();
-            runner.finish(timeoutMs -> true);
+            runner.finish(_ -> true);
 
             assertTrue(response.get(10, TimeUnit.SECONDS)
                             .orElseThrow()

@@ -32,7 +32,7 @@ class FileSyntaxTest {
         List<PermissionRule> rules = PermissionRules.read(file(rule + comment)).rules();
 
         assertEquals(List.of(rule), rules.stream().map(PermissionRule::text).toList());
-        assertEquals(3, rules.get(0).destinations().size());
+        assertEquals(3, rules.getFirst().destinations().size());
     }
 
     @ParameterizedTest
@@ -47,7 +47,7 @@ class FileSyntaxTest {
 
         assertEquals(
                 List.of("a b", "c d", "e f", "g's", "h's"),
-                PermissionRules.read(file).rules().get(0).destinations().stream()
+                PermissionRules.read(file).rules().getFirst().destinations().stream()
                         .map(destination -> destination.pattern().text())
                         .toList());
     }

@@ -74,7 +74,7 @@ class UsersFileTest {
         assertEquals(before, Files.readAttributes(file, "unix:uid,gid,mode"));
         before.put("mode", (int) before.get("mode") | 0b010_000_000);
         assertEquals(before, Files.readAttributes(directory.resolve("users.txt.lock"), "unix:uid,gid,mode"));
-        assertEquals("# ask anna", Files.readAllLines(file).get(0));
+        assertEquals("# ask anna", Files.readAllLines(file).getFirst());
         assertEquals(List.of("ren\u00e9"), names(file));
     }
 
@@ -150,7 +150,7 @@ class UsersFileTest {
     void shouldKeepTheRolesWhenOnlyTheVerifierIsSet() throws IOException {
         UsersFile.setVerifier(file, "ren\u00e9", VERIFIER);
 
-        assertEquals(Set.of(User.ADMIN), UsersFile.read(file).get(0).roles());
+        assertEquals(Set.of(User.ADMIN), UsersFile.read(file).getFirst().roles());
     }
 
     @Test

@@ -133,7 +133,7 @@ final class DeliveryPool {
     }
 
     void enqueue(Request request) {
-        waiting.computeIfAbsent(request.lane, lane -> new LinkedHashSet<>()).add(request);
+        waiting.computeIfAbsent(request.lane, _ -> new LinkedHashSet<>()).add(request);
         hasFreed = true;
         admitWaiting();
     }

@@ -4,7 +4,7 @@ package io.epona.gateway.core;
 @FunctionalInterface
 public interface Completion {
     /** For a request whose outcome does not matter. */
-    Completion IGNORED = error -> {};
+    Completion IGNORED = _ -> {};
 
     /** @param error null on success */
     void done(CoreError error);

@@ -329,7 +329,7 @@ public final class CoreConnection {
             isLinking = true;
             try {
                 host.connect(owner.client(), new Transports.Endpoint(loop, LinkListener::new));
-            } catch (RejectedExecutionException e) {
+            } catch (RejectedExecutionException _) {
                 end(LINK_CLOSED);
             }
         }

@@ -255,7 +255,7 @@ public final class CoreConsumer implements MessageSource {
     private void look() {
         isLooking = true;
         isLookEmpty = true;
-        int request = requests.add(error -> {
+        int request = requests.add(_ -> {
             isLooking = false;
             grantedMessages = 0;
             grantedBytes = 0;

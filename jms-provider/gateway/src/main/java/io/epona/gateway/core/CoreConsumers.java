@@ -65,7 +65,7 @@ public final class CoreConsumers {
     private void openSession() {
         if (!hasSession) {
             hasSession = true;
-            connection.openSession(CoreFrameWriter.CONSUMER_SESSION, (credit, error) -> {
+            connection.openSession(CoreFrameWriter.CONSUMER_SESSION, (_, error) -> {
                 if (error != null) {
                     connection.end(error);
                 }
@@ -123,7 +123,7 @@ public final class CoreConsumers {
 
     /** @param browser null once the request is complete */
     void setBrowser(int request, CoreBrowser browser) {
-        browsersByRequest.compute(request, (number, former) -> browser);
+        browsersByRequest.compute(request, (_, _) -> browser);
     }
 
     void onBrowsed(int request, CoreDelivery delivery) {

@@ -104,7 +104,7 @@ public final class CoreDestinations {
                         subscription(
                                 clientId,
                                 name,
-                                ReportType.SUBSCRIPTION.read(page.rows().get(0))),
+                                ReportType.SUBSCRIPTION.read(page.rows().getFirst())),
                         null);
             }
         });

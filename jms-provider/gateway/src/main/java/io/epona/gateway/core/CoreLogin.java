@@ -53,7 +53,7 @@ public final class CoreLogin {
                     challenge ->
                             passwordKeys.executor().execute(() -> prove(scram, challenge, password, onAuthenticated)));
         } else {
-            onResponse = challenge -> sendSecret(password, onAuthenticated);
+            onResponse = _ -> sendSecret(password, onAuthenticated);
             frames.authenticate(new DirectoryLoginRequest(mechanism, connection.id(), user).text());
         }
     }
@@ -65,14 +65,14 @@ public final class CoreLogin {
         }
         try {
             String proof = scram.proof(challenge, (salt, iterations) -> passwordKeys.keys(password, salt, iterations));
-            connection.execute(() -> scramFinal(proof, serverFinal -> onAuthenticated.run()));
+            connection.execute(() -> scramFinal(proof, _ -> onAuthenticated.run()));
         } catch (ScramException e) {
             connection.execute(() -> connection.end(refusal(e.getMessage())));
         }
     }
 
     private void sendSecret(String secret, Runnable onAuthenticated) {
-        onResponse = serverFinal -> onAuthenticated.run();
+        onResponse = _ -> onAuthenticated.run();
         if (!secret.isEmpty()) {
             frames.proof(secret);
         }

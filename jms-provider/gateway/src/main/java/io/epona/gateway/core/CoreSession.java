@@ -159,7 +159,7 @@ public final class CoreSession {
         isProcessing = false;
         // A task may continue with the client's frames, whose sends must not fall behind its other requests.
         while (isReady() && waiting.isEmpty() && unconfirmed.isEmpty() && !onIdle.isEmpty()) {
-            onIdle.remove(0).run();
+            onIdle.removeFirst().run();
         }
     }
 

@@ -51,7 +51,7 @@ public final class CoreTransaction {
             return;
         }
         consumer.onAcknowledgedInTransaction();
-        deliveries.computeIfAbsent(consumer, any -> new LongArrayList()).addLong(deliveryId);
+        deliveries.computeIfAbsent(consumer, _ -> new LongArrayList()).addLong(deliveryId);
     }
 
     /** Makes the commit fail, because a part of the transaction has. Does nothing for null. */
@@ -122,7 +122,7 @@ public final class CoreTransaction {
         if (session.hasFailed()) {
             end(onDone);
         } else {
-            session.recover(requests.add(error -> end(onDone)), loaded, isUncounted());
+            session.recover(requests.add(_ -> end(onDone)), loaded, isUncounted());
         }
     }
 

@@ -39,7 +39,7 @@ public final class PasswordKeys implements AutoCloseable {
             cache.clear();
         }
         String input = pepper + HexFormat.of().formatHex(salt) + " " + iterations + " " + password;
-        return cache.computeIfAbsent(hash(input), key -> ScramKeys.derive(password.toCharArray(), salt, iterations));
+        return cache.computeIfAbsent(hash(input), _ -> ScramKeys.derive(password.toCharArray(), salt, iterations));
     }
 
     private static String hash(String text) {

@@ -22,7 +22,7 @@ final class PendingRequests {
     }
 
     int add(Completion completion) {
-        return add(Object.class, (value, error) -> completion.done(error));
+        return add(Object.class, (_, error) -> completion.done(error));
     }
 
     void complete(long number, Object value, CoreError error) {

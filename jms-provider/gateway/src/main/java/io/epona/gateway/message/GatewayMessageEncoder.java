@@ -116,7 +116,7 @@ final class GatewayMessageEncoder {
         } else if (name.equals(GatewayMessage.GROUP_SEQUENCE)) {
             try {
                 return Integer.valueOf(String.valueOf(value));
-            } catch (NumberFormatException e) {
+            } catch (NumberFormatException _) {
                 throw new InvalidMessageException("property is not an int: name=" + name + " value=" + excerpt(value));
             }
         }

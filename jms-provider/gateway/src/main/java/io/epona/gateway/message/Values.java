@@ -43,7 +43,7 @@ public final class Values {
     /** As {@link #decodeMap}, for the body of a stream message. */
     public static List<Object> decodeList(ByteBuffer encoded) throws InvalidMessageException {
         List<Object> values = new ArrayList<>();
-        decode(encoded, (name, value) -> values.add(value));
+        decode(encoded, (_, value) -> values.add(value));
         return values;
     }
 

@@ -197,7 +197,7 @@ class GatewayMessageTest {
                 damaged[at] ^= (byte) (1 << bit);
                 try {
                     GatewayMessage.decode(damaged).encode();
-                } catch (InvalidMessageException e) {
+                } catch (InvalidMessageException _) {
                     rejected++;
                 }
             }

@@ -81,7 +81,7 @@ public final class BackupCommand implements Callable<Integer> {
                 summaries.put(
                         shard, backup.reader(shard, printer.ofShard(shard)).verify());
             }
-            return printer.finish("backup is intact", summaries, shard -> null);
+            return printer.finish("backup is intact", summaries, _ -> null);
         }
         BackupReader reader = BackupReader.open(DataDirectoryRestore.existing(directory), printer);
         return printer.finish("backup is intact", reader.verify(), null);

@@ -25,7 +25,7 @@ final class RemoteBackupSource implements ShardBackupSource, AutoCloseable {
     private final BackupRequestSender requests;
 
     RemoteBackupSource(BrokerUriAndCredentials broker) throws JMSException {
-        connection = ResumableConnection.connect(broker, failure -> {
+        connection = ResumableConnection.connect(broker, _ -> {
             // The next request reports the failure.
         });
         try {

@@ -156,7 +156,7 @@ public final class MigrateCommand implements Callable<Integer> {
         migration.stop();
         try {
             reported.await(Migration.FINISH_TIMEOUT.plus(REPORT_TIMEOUT).toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -246,7 +246,7 @@ record BrokerProcessRunner(
             }
         } catch (CommandFailedException e) {
             LOGGER.error("{}", e.getMessage());
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             // The broker has already logged the error, and a signal has no caller to report it to.
         }
     }

@@ -60,7 +60,7 @@ record BrokerShutdown(Runnable close, Supplier<Optional<Throwable>> failure, Pri
     private static void awaitEnd(InputStream input) {
         try {
             input.transferTo(OutputStream.nullOutputStream());
-        } catch (IOException e) {
+        } catch (IOException _) {
             // A read error counts as the end of the input.
         }
     }

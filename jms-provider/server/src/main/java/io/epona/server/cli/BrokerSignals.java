@@ -54,7 +54,7 @@ final class BrokerSignals implements Runnable {
     void release() {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException e) {
+        } catch (IllegalStateException _) {
             // The JVM is already shutting down.
             awaitHalt();
         }
@@ -63,7 +63,7 @@ final class BrokerSignals implements Runnable {
     private void awaitHalt() {
         try {
             hook.join();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -82,7 +82,7 @@ final class BrokerSignals implements Runnable {
     private boolean awaitStart() {
         try {
             return started.await(START_LIMIT_MS, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return false;
         }

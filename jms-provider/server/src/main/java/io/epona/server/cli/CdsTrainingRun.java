@@ -58,7 +58,7 @@ final class CdsTrainingRun {
             try {
                 new Socket(InetAddress.getLoopbackAddress(), port).close();
                 return;
-            } catch (IOException e) {
+            } catch (IOException _) {
                 LockSupport.parkNanos(PAUSE_NS);
             }
         }

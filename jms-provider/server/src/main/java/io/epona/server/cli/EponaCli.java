@@ -197,7 +197,7 @@ public final class EponaCli implements StandardStreams.Owner {
             return helpExitCode;
         }
         List<CommandLine> path = parsed.asCommandLineList();
-        CommandLine command = path.get(path.size() - 1);
+        CommandLine command = path.getLast();
         if (!command.getSubcommands().isEmpty()) {
             throw new ParameterException(
                     command,

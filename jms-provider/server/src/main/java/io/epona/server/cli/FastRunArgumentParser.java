@@ -40,7 +40,7 @@ final class FastRunArgumentParser {
         }
         try {
             return parseOptions(ServerConfiguration.read(null, environment), arguments);
-        } catch (ConfigException e) {
+        } catch (ConfigException _) {
             return Optional.empty();
         }
     }

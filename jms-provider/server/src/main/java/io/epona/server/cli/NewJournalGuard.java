@@ -140,7 +140,7 @@ final class NewJournalGuard {
                     : FileStatus.list(data.getParent()).stream()
                             .map(Path::toFile)
                             .sorted();
-        } catch (AccessDeniedException e) {
+        } catch (AccessDeniedException _) {
             return Stream.empty();
         }
     }

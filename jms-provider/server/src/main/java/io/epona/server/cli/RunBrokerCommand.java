@@ -176,7 +176,7 @@ final class RunBrokerCommand implements Callable<Integer> {
         public Long convert(String text) {
             try {
                 return Long.valueOf(QuantityUnit.BYTES.toPlain(text));
-            } catch (NumberFormatException e) {
+            } catch (NumberFormatException _) {
                 throw new TypeConversionException("not a size: value=" + text + QuantityUnit.BYTES.hint(text));
             }
         }

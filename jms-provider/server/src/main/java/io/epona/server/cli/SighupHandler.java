@@ -33,7 +33,7 @@ final class SighupHandler {
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> handler = Class.forName("sun.misc.SignalHandler");
             Object proxy = Proxy.newProxyInstance(
-                    SighupHandler.class.getClassLoader(), new Class<?>[] {handler}, (self, method, arguments) -> {
+                    SighupHandler.class.getClassLoader(), new Class<?>[] {handler}, (_, _, _) -> {
                         onSignal.run();
                         return null;
                     });
@@ -48,7 +48,7 @@ final class SighupHandler {
     private static boolean hasTerminal() {
         try (InputStream terminal = Files.newInputStream(TERMINAL)) {
             return terminal != null;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -52,7 +52,7 @@ final class ClusterReplaceCommand implements Callable<Integer> {
                 throw new CommandFailedException(
                         CliExitCode.USAGE, "no such node: node=" + node + " allowed=0.." + (target.size() - 1), null);
             }
-            target.set(node, given.get(0));
+            target.set(node, given.getFirst());
             session.change(
                     base,
                     target,

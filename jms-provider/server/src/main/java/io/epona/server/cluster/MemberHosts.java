@@ -42,7 +42,7 @@ final class MemberHosts {
         try {
             InetAddress address = InetAddress.getByName(host);
             return address.isLoopbackAddress() ? "localhost" : address.getHostAddress();
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return host;
         }
     }

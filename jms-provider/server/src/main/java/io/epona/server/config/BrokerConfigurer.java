@@ -181,7 +181,7 @@ public final class BrokerConfigurer {
             }
             ClusterNodeConfigurer.tlsContext(configuration)
                     .ifPresent(context -> contexts.put(ConfigKey.CLUSTER_TLS_CERTIFICATE.key(), context));
-        } catch (TlsException | IllegalArgumentException e) {
+        } catch (TlsException | IllegalArgumentException _) {
             // The port that uses the files reports the reason, and prevents the start.
         }
         return contexts;

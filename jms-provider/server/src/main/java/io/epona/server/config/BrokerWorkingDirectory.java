@@ -42,7 +42,7 @@ public final class BrokerWorkingDirectory {
             return Files.isSameFile(directory.resolve(arguments[at + 1]), settings)
                     ? Optional.of(directory)
                     : Optional.empty();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

@@ -92,7 +92,7 @@ public final class ClusterNodeConfigurer {
         return configuration.file().filter(file -> {
             try {
                 return FileStatus.isRegularFile(file);
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // Reading it reports the error.
                 return true;
             }
@@ -108,7 +108,7 @@ public final class ClusterNodeConfigurer {
         try {
             return Optional.of(
                     ClusterSettings.members(ServerConfiguration.read(file.get()).text(ConfigKey.CLUSTER_MEMBERS)));
-        } catch (ConfigException | IllegalArgumentException e) {
+        } catch (ConfigException | IllegalArgumentException _) {
             return Optional.empty();
         }
     }

@@ -196,7 +196,7 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
                 known = new Content(changed, bytes.length, textHash, meaningHash(key, file));
                 contents.put(key, known);
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The file is being replaced or is unreadable; the broker reports that separately.
             return known == null ? 0 : known.hash();
         }
@@ -209,7 +209,7 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
             List<User> users = key == ConfigKey.USERS ? UsersFile.read(file) : List.of();
             PermissionRules rules = key == ConfigKey.RIGHTS ? PermissionRules.read(file) : null;
             return Users.of(users, false, rules).accessHash();
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             // The broker reports an invalid file separately.
             return 0;
         }

@@ -95,7 +95,7 @@ final class ConfigFile {
         String literal;
         try {
             literal = parse(line, origin).literal();
-        } catch (ConfigException e) {
+        } catch (ConfigException _) {
             literal = path;
         }
         return Optional.of(new ConfigEntry(setting.group(1), path, literal, origin));

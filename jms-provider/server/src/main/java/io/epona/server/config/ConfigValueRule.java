@@ -39,7 +39,7 @@ record ConfigValueRule(String allowed, String unit, Predicate<String> accepts, U
 
     /** Accepts any text, including an empty one. */
     static ConfigValueRule optionalText() {
-        return new ConfigValueRule("text or nothing", "", text -> true);
+        return new ConfigValueRule("text or nothing", "", _ -> true);
     }
 
     /** Accepts a list of property names, which may be empty. */

@@ -42,7 +42,7 @@ final class GroupRoles {
                 if (group.isEmpty()) {
                     throw malformed("", pair.group());
                 }
-                roles.computeIfAbsent(unescape(group), name -> new TreeSet<>()).add(ValueText.strip(pair.group(1)));
+                roles.computeIfAbsent(unescape(group), _ -> new TreeSet<>()).add(ValueText.strip(pair.group(1)));
             }
         }
         return roles;

@@ -40,7 +40,7 @@ public final class IgnoredConfigFiles {
         List<Path> files = configuration.flag(ConfigKey.MEMORY) ? List.of() : find(configuration);
         if (!files.isEmpty()) {
             throw new ConfigException("refusing to ignore a configuration file; name it with --config or EPONA_CONFIG,"
-                    + " or name an empty file to start without its users and other settings: file=" + files.get(0));
+                    + " or name an empty file to start without its users and other settings: file=" + files.getFirst());
         }
     }
 
@@ -82,8 +82,8 @@ public final class IgnoredConfigFiles {
         try {
             return Files.isReadable(file)
                     && FileStatus.isRegularFile(file)
-                    && !ConfigFile.read(file, warning -> {}).isEmpty();
-        } catch (ConfigException | IOException e) {
+                    && !ConfigFile.read(file, _ -> {}).isEmpty();
+        } catch (ConfigException | IOException _) {
             // Only an edit makes it invalid.
             return true;
         }

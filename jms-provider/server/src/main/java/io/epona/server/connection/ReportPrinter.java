@@ -24,7 +24,7 @@ public final class ReportPrinter<R extends Row> {
     private final ReportType<R> type;
     private final List<String> headings = new ArrayList<>();
     private final List<Function<R, ?>> columns = new ArrayList<>();
-    private Function<R, String> protocol = row -> "";
+    private Function<R, String> protocol = _ -> "";
 
     /** Creates a printer whose table has no columns yet. */
     public ReportPrinter(ReportType<R> type) {

@@ -14,8 +14,8 @@ final class ChartLibrary {
 
     static List<HttpRoute> routes() {
         return List.of(
-                new HttpRoute("GET", "/uplot.js", request -> file("uPlot.esm.js", StaticFile.SCRIPT)),
-                new HttpRoute("GET", "/uplot.css", request -> file("uPlot.min.css", StaticFile.STYLE)));
+                new HttpRoute("GET", "/uplot.js", _ -> file("uPlot.esm.js", StaticFile.SCRIPT)),
+                new HttpRoute("GET", "/uplot.css", _ -> file("uPlot.min.css", StaticFile.STYLE)));
     }
 
     private static HttpHandlerResponse file(String name, String type) throws HttpException, IOException {

@@ -32,7 +32,7 @@ final class DestinationApi {
         HttpUserBrokerConnection connection = request.connection();
         String search = request.text("search", "").toLowerCase(Locale.ROOT);
         List<RatedDestination> found =
-                new ArrayList<>(traffic.computeIfAbsent(connection, key -> new DestinationRateTracker())
+                new ArrayList<>(traffic.computeIfAbsent(connection, _ -> new DestinationRateTracker())
                         .read(connection.admin(), request.missingShards()));
         found.removeIf(row -> !row.destination().toLowerCase(Locale.ROOT).contains(search));
         sort(found, request.text("sort", "destination"));
@@ -50,11 +50,11 @@ final class DestinationApi {
     private static void sort(List<RatedDestination> rows, String order) throws HttpException {
         boolean isDescending = order.startsWith("-");
         String column = isDescending ? order.substring(1) : order;
-        if (!rows.isEmpty() && !rows.get(0).toMap().containsKey(column)) {
+        if (!rows.isEmpty() && !rows.getFirst().toMap().containsKey(column)) {
             throw new HttpException(
                     HttpException.BAD_REQUEST,
                     "no such column: sort=" + order + " known="
-                            + rows.get(0).toMap().keySet());
+                            + rows.getFirst().toMap().keySet());
         }
         Comparator<RatedDestination> byName = Comparator.comparing(RatedDestination::destination);
         if (column.equals("destination")) {

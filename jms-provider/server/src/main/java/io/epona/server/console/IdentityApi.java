@@ -32,7 +32,7 @@ record IdentityApi(ServerConfiguration configuration) {
             return Files.isReadable(KERNEL_HOST_NAME)
                     ? Files.readString(KERNEL_HOST_NAME).strip()
                     : InetAddress.getLocalHost().getHostName();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return "localhost";
         }
     }

@@ -163,21 +163,21 @@ final class MessageApi {
     HttpHandlerResponse purge(HttpHandlerRequest request) throws HttpException, JMSException {
         String queue = DestinationUriParser.queueName(request.require("queue"));
         EponaAdmin admin = request.connection().admin();
-        return handled("purged", admin.purge(queue, selectorOfChange(request), EponaAdmin.NO_LIMIT, count -> {}));
+        return handled("purged", admin.purge(queue, selectorOfChange(request), EponaAdmin.NO_LIMIT, _ -> {}));
     }
 
     HttpHandlerResponse move(HttpHandlerRequest request) throws HttpException, JMSException {
         String queue = DestinationUriParser.queueName(request.require("queue"));
         String target = DestinationUriParser.queueName(request.require("target"));
         EponaAdmin admin = request.connection().admin();
-        return handled("moved", admin.move(queue, target, selectorOfChange(request), EponaAdmin.NO_LIMIT, count -> {}));
+        return handled("moved", admin.move(queue, target, selectorOfChange(request), EponaAdmin.NO_LIMIT, _ -> {}));
     }
 
     HttpHandlerResponse sendBack(HttpHandlerRequest request) throws HttpException, JMSException {
         String queue = DestinationUriParser.queueName(request.require("queue"));
         EponaAdmin admin = request.connection().admin();
         return HttpHandlerResponse.json(DeadLetterReturnRow.of(
-                admin.returnDeadLetters(queue, selectorOfChange(request), EponaAdmin.NO_LIMIT, count -> {})));
+                admin.returnDeadLetters(queue, selectorOfChange(request), EponaAdmin.NO_LIMIT, _ -> {})));
     }
 
     HttpHandlerResponse replay(HttpHandlerRequest request) throws HttpException, JMSException {
@@ -197,7 +197,7 @@ final class MessageApi {
             throw new HttpException(HttpException.BAD_REQUEST, e.getMessage());
         }
         return HttpHandlerResponse.json(
-                Map.of("replayed", request.connection().admin().replay(replay, count -> {})));
+                Map.of("replayed", request.connection().admin().replay(replay, _ -> {})));
     }
 
     static HttpHandlerResponse handled(String verb, MessagesHandled handled) {

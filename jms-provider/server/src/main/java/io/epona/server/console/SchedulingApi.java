@@ -39,7 +39,7 @@ final class SchedulingApi {
                 request.connection()
                         .admin()
                         .delayed(queue)
-                        .reschedule(MessageApi.selectorOfChange(request), due, EponaAdmin.NO_LIMIT, count -> {}));
+                        .reschedule(MessageApi.selectorOfChange(request), due, EponaAdmin.NO_LIMIT, _ -> {}));
     }
 
     HttpHandlerResponse cancel(HttpHandlerRequest request) throws HttpException, JMSException {
@@ -49,7 +49,7 @@ final class SchedulingApi {
                 request.connection()
                         .admin()
                         .delayed(queue)
-                        .cancel(MessageApi.selectorOfChange(request), EponaAdmin.NO_LIMIT, count -> {}));
+                        .cancel(MessageApi.selectorOfChange(request), EponaAdmin.NO_LIMIT, _ -> {}));
     }
 
     HttpHandlerResponse createSchedule(HttpHandlerRequest request) throws HttpException, JMSException {

@@ -89,7 +89,7 @@ final class SendApi {
                     .newDecoder()
                     .decode(ByteBuffer.wrap(body))
                     .toString());
-        } catch (CharacterCodingException e) {
+        } catch (CharacterCodingException _) {
             throw new HttpException(HttpException.BAD_REQUEST, "body is not valid UTF-8; send it with bodyKind=bytes");
         }
     }

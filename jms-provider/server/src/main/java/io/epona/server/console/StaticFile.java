@@ -42,7 +42,7 @@ record StaticFile(String path, String name, String type) {
 
     static List<HttpRoute> routes() {
         return Stream.concat(ALL.stream(), Stream.of(ALL.get(ALL.size() - 2).at("/favicon.ico")))
-                .map(file -> new HttpRoute("GET", file.path, request -> file.response()))
+                .map(file -> new HttpRoute("GET", file.path, _ -> file.response()))
                 .toList();
     }
 

@@ -76,7 +76,7 @@ final class SubscriptionApi {
         DurableSubscriptions subscriptions = request.connection().admin().durableSubscriptions();
         return MessageApi.handled(
                 "purged",
-                subscriptions.purge(request.text("clientId", ""), name, selector, EponaAdmin.NO_LIMIT, count -> {}));
+                subscriptions.purge(request.text("clientId", ""), name, selector, EponaAdmin.NO_LIMIT, _ -> {}));
     }
 
     HttpHandlerResponse delete(HttpHandlerRequest request) throws HttpException, JMSException {

@@ -146,7 +146,7 @@ public final class BrokerDefinitionsClient implements AutoCloseable {
                     clientIds.add(row.clientId());
                 }
             });
-        } catch (JMSSecurityException e) {
+        } catch (JMSSecurityException _) {
             return Set.of();
         }
         return clientIds;
@@ -215,7 +215,7 @@ public final class BrokerDefinitionsClient implements AutoCloseable {
         try {
             create(topic);
             return true;
-        } catch (JMSSecurityException e) {
+        } catch (JMSSecurityException _) {
             return false;
         }
     }

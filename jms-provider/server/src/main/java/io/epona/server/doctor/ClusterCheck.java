@@ -117,7 +117,7 @@ final class ClusterCheck {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(member.host(), member.port()), CONNECT_TIMEOUT_MS);
             // Asked twice, so that a garbage collection does not count.
-            if (IntStream.range(0, 2).noneMatch(attempt -> member.responds())) {
+            if (IntStream.range(0, 2).noneMatch(_ -> member.responds())) {
                 report.addFinding(
                         CLUSTER,
                         who + "accepts connections, but does not respond: host=" + member.host() + " port="
@@ -172,7 +172,7 @@ final class ClusterCheck {
         if (!Files.isReadable(file)) {
             return;
         }
-        long limit = Long.parseLong(Files.readAllLines(file).get(0).strip());
+        long limit = Long.parseLong(Files.readAllLines(file).getFirst().strip());
         if (limit < NetworkSettings.SOCKET_BUFFER_LENGTH) {
             report.addFinding(
                     CLUSTER,

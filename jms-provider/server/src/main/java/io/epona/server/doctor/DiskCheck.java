@@ -46,7 +46,7 @@ final class DiskCheck {
                 return;
             }
             checkSync(disk, type, report);
-        } catch (AccessDeniedException e) {
+        } catch (AccessDeniedException _) {
             reportNotWritable(directory, report);
         } catch (IOException e) {
             report.addFinding(

@@ -202,7 +202,7 @@ final class SystemCheck {
     private String text(String file) {
         try {
             return Files.readString(root.resolve(file));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return "";
         }
     }

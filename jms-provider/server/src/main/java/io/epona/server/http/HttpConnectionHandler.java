@@ -89,7 +89,7 @@ final class HttpConnectionHandler extends SimpleChannelInboundHandler<FullHttpRe
         try {
             pool.threads()
                     .execute(() -> run(context, response, () -> router.respond(request, call.body(), peer, response)));
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             reject(
                     context,
                     response,

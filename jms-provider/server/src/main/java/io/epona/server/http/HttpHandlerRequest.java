@@ -55,7 +55,7 @@ public final class HttpHandlerRequest implements AutoCloseable {
                 int equals = parameter.indexOf('=');
                 String name = decoded(equals < 0 ? parameter : parameter.substring(0, equals));
                 parameters
-                        .computeIfAbsent(name, key -> new ArrayList<>())
+                        .computeIfAbsent(name, _ -> new ArrayList<>())
                         .add(equals < 0 ? "" : decoded(parameter.substring(equals + 1)));
             }
         }
@@ -208,7 +208,7 @@ public final class HttpHandlerRequest implements AutoCloseable {
     /** Returns the first value of a parameter, or the default. */
     public String text(String name, String defaultValue) {
         List<String> values = all(name);
-        return values.isEmpty() ? defaultValue : values.get(0);
+        return values.isEmpty() ? defaultValue : values.getFirst();
     }
 
     /** Returns the value of a required parameter. */

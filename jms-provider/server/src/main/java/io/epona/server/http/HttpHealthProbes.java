@@ -50,7 +50,7 @@ final class HttpHealthProbes {
     private HttpHandlerResponse member(HttpHandlerRequest request) {
         if (!local.isClustered()) {
             return local.passiveSite()
-                    .filter(site -> !local.isSiteWaiting())
+                    .filter(_ -> !local.isSiteWaiting())
                     .map(site -> local.isStuck(BUSY_MS)
                             ? unavailable("site does not respond: role=" + site.role())
                             : status(site.role()))

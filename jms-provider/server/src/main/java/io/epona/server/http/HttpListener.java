@@ -73,7 +73,7 @@ final class HttpListener implements AutoCloseable {
     }
 
     private void accept(Channel channel) {
-        channel.closeFuture().addListener(closed -> socketCount.decrementAndGet());
+        channel.closeFuture().addListener(_ -> socketCount.decrementAndGet());
         if (socketCount.incrementAndGet() > socketLimit) {
             channel.close();
             return;

@@ -130,7 +130,7 @@ final class HttpResponseWriter extends OutputStream {
         }
         sent = channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
         if (charge > 0) {
-            sent.addListener(done -> pool.bufferedBytes().release(charge));
+            sent.addListener(_ -> pool.bufferedBytes().release(charge));
         }
         return true;
     }

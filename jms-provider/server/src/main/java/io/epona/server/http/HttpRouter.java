@@ -30,7 +30,7 @@ final class HttpRouter implements AutoCloseable {
         this.guard = guard;
         this.connections = connections;
         for (HttpRoute route : all) {
-            routes.computeIfAbsent(route.path(), key -> new TreeMap<>()).put(route.method(), route);
+            routes.computeIfAbsent(route.path(), _ -> new TreeMap<>()).put(route.method(), route);
         }
         for (HttpRouteCategory category : HttpRouteCategory.values()) {
             pools.put(category, HttpHandlerPool.of(category, messageLimit));

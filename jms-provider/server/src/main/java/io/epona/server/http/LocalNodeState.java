@@ -116,7 +116,7 @@ final class LocalNodeState {
     Optional<Long> diskFreeBytes() {
         try {
             return Optional.of(Files.getFileStore(journal).getUsableSpace());
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

@@ -227,7 +227,7 @@ public final class ManagementHttpServer implements AutoCloseable {
         try {
             broker.awaitEnd();
             connections.clear();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

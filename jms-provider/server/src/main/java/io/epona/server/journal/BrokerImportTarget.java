@@ -209,7 +209,7 @@ final class BrokerImportTarget implements MessageImportTarget {
     public boolean hasQueue(String name) throws JMSException {
         try (EponaAdmin admin = login.connectAdmin()) {
             return admin.queue(name) != null;
-        } catch (JMSSecurityException e) {
+        } catch (JMSSecurityException _) {
             return false;
         }
     }
@@ -330,7 +330,7 @@ final class BrokerImportTarget implements MessageImportTarget {
                             instanceof String group
                     ? group
                     : null;
-        } catch (JMSException e) {
+        } catch (JMSException _) {
             return null;
         }
     }

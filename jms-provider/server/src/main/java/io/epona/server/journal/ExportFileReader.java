@@ -141,7 +141,7 @@ final class ExportFileReader {
         try {
             skipRestOfLine();
             return lines.next(PART_LENGTH) == null;
-        } catch (UTFDataFormatException e) {
+        } catch (UTFDataFormatException _) {
             return false;
         }
     }

@@ -79,7 +79,7 @@ final class ExportFileSurvey {
         } else if (message.history().isConsumed()) {
             consumedCount++;
         } else if (message.destination().isQueue()) {
-            redeliveredCount += message.targets().get(0).history() != 0 ? 1 : 0;
+            redeliveredCount += message.targets().getFirst().history() != 0 ? 1 : 0;
         } else {
             topicCount++;
             redeliveredCount += message.targets().stream().allMatch(ImportedMessage.Target::isAsSent) ? 0 : 1;

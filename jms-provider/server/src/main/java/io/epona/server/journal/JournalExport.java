@@ -151,7 +151,7 @@ final class JournalExport {
     }
 
     private void resolveSelection(JournalExportSource source) throws CommandFailedException {
-        List<String> known = source.exportedState(uri -> true, false).definitions().destinations().keySet().stream()
+        List<String> known = source.exportedState(_ -> true, false).definitions().destinations().keySet().stream()
                 .map(DestinationUri::toString)
                 .toList();
         filter.resolve(known);

@@ -28,7 +28,7 @@ final class JournalScanProgress {
         this.err = err;
         this.verb = verb;
         List<JournalSegment> segments = inspection.segments();
-        startPosition = segments.get(0).basePosition();
+        startPosition = segments.getFirst().basePosition();
         totalLength = segments.stream().mapToLong(JournalSegment::length).sum();
     }
 

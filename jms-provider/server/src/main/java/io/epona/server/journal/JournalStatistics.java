@@ -62,7 +62,7 @@ final class JournalStatistics implements JournalVisitor, Closeable {
     public void onRecord(JournalRecordView view) {
         List<JournalEffectDescription> effects = describer.describe(view);
         content.addAll(effects, view);
-        count(effects.get(0).type(), effects.size(), view);
+        count(effects.getFirst().type(), effects.size(), view);
     }
 
     @Override
@@ -72,7 +72,7 @@ final class JournalStatistics implements JournalVisitor, Closeable {
 
     /** @param count how many effects of the type the record stands for, as in a dump */
     private void count(String type, int count, JournalRecordView view) {
-        totalsByType.computeIfAbsent(type, t -> new RecordTotals()).add(count, view.recordLength());
+        totalsByType.computeIfAbsent(type, _ -> new RecordTotals()).add(count, view.recordLength());
         total.add(1, view.recordLength());
         firstMs = firstMs == NEVER ? view.timestampMs() : firstMs;
         lastMs = view.timestampMs();

@@ -83,7 +83,7 @@ final class JournalVerification implements JournalVisitor, Closeable {
 
     private void onEffect(JournalEffectDescription effect, long position) {
         if (effect.effectType() == EffectType.MESSAGE_ADDED) {
-            lastNumber = effect.messageNumbers().get(0);
+            lastNumber = effect.messageNumbers().getFirst();
             if (latest != null) {
                 latest.onMessage(lastNumber, position);
             }
@@ -121,7 +121,7 @@ final class JournalVerification implements JournalVisitor, Closeable {
     private void addLost(LostJournalRecord record) {
         if (latest.addLost(record)) {
             for (long number : record.containedMessage()) {
-                lostMessages.computeIfAbsent(number, key -> new ArrayList<>()).add(record);
+                lostMessages.computeIfAbsent(number, _ -> new ArrayList<>()).add(record);
             }
         }
     }
@@ -130,7 +130,7 @@ final class JournalVerification implements JournalVisitor, Closeable {
     private List<JournalEffectDescription> describeDamaged(JournalRecordView view) {
         try {
             return describer.describe(view);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             // A damaged length or enum can make a decoder throw anything. The type may still be correct.
             return List.of(JournalEffectDescription.undecodable(describer.typeOf(view)));
         }

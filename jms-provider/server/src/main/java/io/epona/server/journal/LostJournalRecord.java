@@ -41,7 +41,7 @@ final class LostJournalRecord {
     boolean losesMessage(JournalContentSummary content) {
         return effect.holdsMessage()
                 && !queues.isEmpty()
-                && content.positionOf(effect.messageNumbers().get(0)) == JournalContentSummary.NOWHERE;
+                && content.positionOf(effect.messageNumbers().getFirst()) == JournalContentSummary.NOWHERE;
     }
 
     /** Returns the removed messages that reappear because this record is lost. */
@@ -50,7 +50,7 @@ final class LostJournalRecord {
                 || effect.queueNumbers().isEmpty()) {
             return List.of();
         }
-        QueueContentSummary queue = content.queueByNumber(effect.queueNumbers().get(0));
+        QueueContentSummary queue = content.queueByNumber(effect.queueNumbers().getFirst());
         return effect.messageNumbers().stream()
                 .filter(number -> queue != null && queue.isLive(number))
                 .toList();

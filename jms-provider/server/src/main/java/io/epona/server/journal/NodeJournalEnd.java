@@ -28,7 +28,7 @@ record NodeJournalEnd(LastCommittedJournalBatch head, SegmentHeader segment, lon
             ReadOnlyJournalInspector inspection = journal.inspection();
             List<SegmentHeader> headers = inspection.headers();
             // After a power loss, the log may end in any segment that was not synced.
-            long synced = headers.get(headers.size() - 1).syncedPosition();
+            long synced = headers.getLast().syncedPosition();
             int unsynced = inspection.segments().indexOf(inspection.segmentOf(synced));
             LastBatch last = new LastBatch();
             JournalEndState end = inspection.readFrom(Math.max(0, unsynced - 1), last);

@@ -69,7 +69,7 @@ public final class OfflineJournal implements Closeable {
     private void addTail(Path data, PrintWriter err) throws IOException, JournalOpenException {
         Path cluster = data.resolve("cluster");
         NodeJournalEnd end = NodeJournalEnd.read(original);
-        BatchId last = replay(cluster, end, (type, version, body, endsGroup, timeMs) -> {});
+        BatchId last = replay(cluster, end, (_, _, _, _, _) -> {});
         // A running node applies the tail itself. It is then read in place, where the tools can follow its compaction.
         while (!tailProblem.isEmpty() || end.head().batchId().compareTo(last) < 0) {
             LockSupport.parkNanos(APPLY_PAUSE_NS);

@@ -47,7 +47,7 @@ final class OnlineImportLosses implements AutoCloseable {
                             && each.properties().keySet().stream().anyMatch(Route::isKey));
             isMonitor = isMonitor(admin);
             evictedBefore = readEvicted();
-        } catch (JMSException e) {
+        } catch (JMSException _) {
             close();
         }
     }
@@ -55,9 +55,9 @@ final class OnlineImportLosses implements AutoCloseable {
     /** Only a monitor can tell a destination that does not exist from one that it may not list. */
     private static boolean isMonitor(EponaAdmin admin) throws JMSException {
         try {
-            admin.forEachRow(ReportType.CONNECTIONS.name(), "", row -> {});
+            admin.forEachRow(ReportType.CONNECTIONS.name(), "", _ -> {});
             return true;
-        } catch (JMSSecurityException e) {
+        } catch (JMSSecurityException _) {
             return false;
         }
     }
@@ -94,7 +94,7 @@ final class OnlineImportLosses implements AutoCloseable {
         Map<DestinationUri, Long> evictedAfter = Map.of();
         try {
             evictedAfter = admin == null ? evictedAfter : readEvicted();
-        } catch (JMSException e) {
+        } catch (JMSException _) {
             close();
         }
         long unseenCount = 0;

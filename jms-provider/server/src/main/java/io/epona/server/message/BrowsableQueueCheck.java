@@ -13,7 +13,7 @@ public final class BrowsableQueueCheck {
 
     /** Fails if the queue does not exist, or the user may not browse it. */
     public static void require(EponaAdmin admin, String queue) throws JMSException {
-        admin.forEachRow(ReportType.BROWSABLE_QUEUE.name(), queue, row -> {});
+        admin.forEachRow(ReportType.BROWSABLE_QUEUE.name(), queue, _ -> {});
     }
 
     /** Whether a browser creates the queue if it is missing, rather than fails. */

@@ -74,7 +74,7 @@ public final class MessageBodyFormat {
         while (!isEnded) {
             try {
                 values.add(jsonValue(message.readObject()));
-            } catch (MessageEOFException e) {
+            } catch (MessageEOFException _) {
                 isEnded = true;
             }
         }

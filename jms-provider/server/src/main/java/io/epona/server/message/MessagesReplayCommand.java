@@ -78,7 +78,7 @@ final class MessagesReplayCommand implements Callable<Integer> {
             long number = replay == null ? begin(named) : replay;
             printNotice("if interrupted, run the same command again to resume (or with --resume " + number + ")");
             long count = BulkMessageOperationRunner.withProgress(
-                    admin, options.err(), "replayed", (same, progress) -> named.finish(number, progress));
+                    admin, options.err(), "replayed", (_, progress) -> named.finish(number, progress));
             options.print(Map.of("replayed", count));
         }
         return CliExitCode.OK;

@@ -86,7 +86,7 @@ final class ReceiveAndPrintLoop {
             if (!ended.await(STOP_LIMIT_MS, TimeUnit.MILLISECONDS)) {
                 WaitTimeouts.warn("receiveStop", STOP_LIMIT_MS);
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

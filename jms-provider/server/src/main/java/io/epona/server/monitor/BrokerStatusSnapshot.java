@@ -52,7 +52,7 @@ public record BrokerStatusSnapshot(
 
     /** Reads the broker's status row, as received. Blocks. */
     public static Map<String, Object> status(EponaAdmin admin) throws JMSException {
-        return BrokerReports.received(admin, ReportType.STATUS, "").get(0);
+        return BrokerReports.received(admin, ReportType.STATUS, "").getFirst();
     }
 
     /** Reads the status of the broker's site; empty if it has no second one. Blocks. */

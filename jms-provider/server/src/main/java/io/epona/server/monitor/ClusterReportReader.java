@@ -27,7 +27,7 @@ public final class ClusterReportReader {
     }
 
     private static ClusterView view(List<ClusterMemberRow> rows) {
-        ClusterMemberRow first = rows.get(0);
+        ClusterMemberRow first = rows.getFirst();
         return new ClusterView(
                 first.reportedBy(),
                 first.clusterId(),

@@ -241,7 +241,7 @@ public record HealthFinding(
     }
 
     private static HealthFinding ofSlow(String destination, List<ConsumerRow> slow) {
-        ConsumerRow first = slow.get(0);
+        ConsumerRow first = slow.getFirst();
         return new HealthFinding(
                 destination,
                 "has slow consumers: count=" + slow.size() + " address=" + first.address() + " connection="

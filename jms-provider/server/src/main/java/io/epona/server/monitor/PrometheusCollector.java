@@ -64,27 +64,27 @@ public final class PrometheusCollector {
     public static List<MetricSnapshot> of(EponaAdmin admin, int limit) throws JMSException {
         BrokerStatusSnapshot status = BrokerStatusSnapshot.of(admin);
         List<MetricSnapshot> snapshots = new ArrayList<>();
-        ShardRow membership = BrokerReports.list(admin, ReportType.SHARD, "").get(0);
+        ShardRow membership = BrokerReports.list(admin, ReportType.SHARD, "").getFirst();
         Labels shard =
                 membership.map().isEmpty() ? Labels.EMPTY : Labels.of("shard", Integer.toString(membership.shard()));
         StatusRow broker = status.status();
         snapshots.addAll(MetricGroup.DESTINATION.snapshots(
                 topDestinations(status.destinations(), limit), row -> shard.add("destination", row.destination())));
         snapshots.addAll(subscriptions(admin, limit, shard));
-        snapshots.addAll(MetricGroup.TOTALS.snapshots(List.of(BrokerTotalsRow.of(status)), row -> shard));
-        snapshots.addAll(MetricGroup.STATUS.snapshots(List.of(broker), row -> shard));
+        snapshots.addAll(MetricGroup.TOTALS.snapshots(List.of(BrokerTotalsRow.of(status)), _ -> shard));
+        snapshots.addAll(MetricGroup.STATUS.snapshots(List.of(broker), _ -> shard));
         snapshots.addAll(MetricGroup.PROTOCOL.snapshots(
                 BrokerReports.list(admin, ReportType.PROTOCOLS, ""), row -> shard.add("protocol", row.protocol())));
         snapshots.addAll(MetricGroup.QUOTA.snapshots(
                 tightestQuotas(BrokerReports.list(admin, ReportType.QUOTAS, ""), limit),
                 row -> shard.add("user", row.user()).add("quota", row.quota())));
         if (!membership.map().isEmpty()) {
-            snapshots.addAll(MetricGroup.SHARD.snapshots(List.of(ShardMetricsRow.of(membership)), row -> shard));
+            snapshots.addAll(MetricGroup.SHARD.snapshots(List.of(ShardMetricsRow.of(membership)), _ -> shard));
         }
         status.site().map(PrometheusCollector::ofSite).ifPresent(snapshots::addAll);
         snapshots.add(syncs(histogram(BrokerReports.list(admin, ReportType.SYNCS, ""), broker.syncNs(), shard)));
-        WaitsRow waits = BrokerReports.list(admin, ReportType.WAITS, "").get(0);
-        snapshots.addAll(MetricGroup.WAITS.snapshots(List.of(waits), row -> shard));
+        WaitsRow waits = BrokerReports.list(admin, ReportType.WAITS, "").getFirst();
+        snapshots.addAll(MetricGroup.WAITS.snapshots(List.of(waits), _ -> shard));
         snapshots.add(HistogramSnapshot.builder()
                 .name(READ_SECONDS)
                 .help("Time that a reader thread takes for one read")
@@ -130,7 +130,7 @@ public final class PrometheusCollector {
     }
 
     private static MetricSnapshot statusMetric(String name, StatusRow status) {
-        return MetricGroup.STATUS.snapshots(List.of(status), row -> Labels.EMPTY).stream()
+        return MetricGroup.STATUS.snapshots(List.of(status), _ -> Labels.EMPTY).stream()
                 .filter(metric -> metric.getMetadata().getName().equals(name))
                 .findFirst()
                 .orElseThrow();
@@ -146,7 +146,7 @@ public final class PrometheusCollector {
                 .map(role -> new MetricGroup.RoleRow(role.label(), role == self.role()))
                 .toList();
         List<MetricSnapshot> snapshots = new ArrayList<>();
-        snapshots.addAll(MetricGroup.NODE.snapshots(List.of(node), row -> Labels.EMPTY));
+        snapshots.addAll(MetricGroup.NODE.snapshots(List.of(node), _ -> Labels.EMPTY));
         snapshots.addAll(MetricGroup.ROLE.snapshots(roles, row -> Labels.of("role", row.role())));
         snapshots.addAll(MetricGroup.MEMBER.snapshots(
                 cluster.members(), row -> Labels.of("member", Integer.toString(row.node()))));
@@ -164,7 +164,7 @@ public final class PrometheusCollector {
                 .map(problem -> new MetricGroup.SiteProblemRow(problem, problem.equals(site.problem())))
                 .toList();
         List<MetricSnapshot> snapshots = new ArrayList<>();
-        snapshots.addAll(MetricGroup.SITE.snapshots(List.of(site), row -> Labels.EMPTY));
+        snapshots.addAll(MetricGroup.SITE.snapshots(List.of(site), _ -> Labels.EMPTY));
         snapshots.addAll(MetricGroup.SITE_ROLE.snapshots(roles, row -> Labels.of("role", row.role())));
         snapshots.addAll(MetricGroup.SITE_PROBLEM.snapshots(problems, row -> Labels.of("problem", row.problem())));
         return snapshots;
@@ -226,9 +226,11 @@ public final class PrometheusCollector {
                 .help("Time that messages take from one stage to the next");
         Map<String, List<StageLatencyRow>> byStage = new LinkedHashMap<>();
         rows.forEach(row ->
-                byStage.computeIfAbsent(row.stage(), key -> new ArrayList<>()).add(row));
+                byStage.computeIfAbsent(row.stage(), _ -> new ArrayList<>()).add(row));
         byStage.forEach((stage, own) -> histogram.dataPoint(histogram(
-                own.stream().map(StageLatencyRow::bucket).toList(), own.get(0).sumNs(), shard.add("stage", stage))));
+                own.stream().map(StageLatencyRow::bucket).toList(),
+                own.getFirst().sumNs(),
+                shard.add("stage", stage))));
         return histogram.build();
     }
 

@@ -85,8 +85,8 @@ record SetupPlan(List<Node> nodes, List<String> extraHosts, boolean isOnAllAddre
     }
 
     private static List<String> clusterHosts(List<String> nodes) {
-        List<String> hosts = nodes.size() == 1 && nodes.get(0).matches("\\d")
-                ? Collections.nCopies(Integer.parseInt(nodes.get(0)), LOOPBACK)
+        List<String> hosts = nodes.size() == 1 && nodes.getFirst().matches("\\d")
+                ? Collections.nCopies(Integer.parseInt(nodes.getFirst()), LOOPBACK)
                 : nodes;
         if (!CLUSTER_SIZES.contains(hosts.size())) {
             throw new IllegalArgumentException("a cluster has 3, 5 or 7 nodes: nodes=" + String.join(",", nodes));
@@ -114,7 +114,7 @@ record SetupPlan(List<Node> nodes, List<String> extraHosts, boolean isOnAllAddre
     }
 
     boolean isOnOneMachine() {
-        return nodes.get(0).isLoopback();
+        return nodes.getFirst().isLoopback();
     }
 
     Path directoryOf(Node node, Path root) {
@@ -155,7 +155,7 @@ record SetupPlan(List<Node> nodes, List<String> extraHosts, boolean isOnAllAddre
     }
 
     private String clientHost(Node node) {
-        return node.isLoopback() && !extraHosts.isEmpty() ? extraHosts.get(0) : node.host();
+        return node.isLoopback() && !extraHosts.isEmpty() ? extraHosts.getFirst() : node.host();
     }
 
     private static String address(String host, int port) {

@@ -39,7 +39,7 @@ final class ShardsStatusCommand implements Callable<Integer> {
         try (EponaAdmin admin = options.connect()) {
             overview = ShardOverview.of(admin);
             whyMissing = overview.status().version() == 0
-                    ? BrokerReports.list(admin, ReportType.SHARD, "").get(0).missing()
+                    ? BrokerReports.list(admin, ReportType.SHARD, "").getFirst().missing()
                     : "";
         }
         try (PrintWriter out = options.output()) {

@@ -62,7 +62,7 @@ public final class SupervisorThread implements AutoCloseable {
                 changes.tryAcquire(local.map() == null ? Long.MAX_VALUE : STEP_INTERVAL_MS, TimeUnit.MILLISECONDS);
                 changes.drainPermits();
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             LOGGER.debug("supervisor has stopped");
         }
     }
@@ -81,7 +81,7 @@ public final class SupervisorThread implements AutoCloseable {
             while (!local.isStopped()) {
                 stopped.await(step(cutter), TimeUnit.MILLISECONDS);
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             LOGGER.debug("supervisor has stopped taking cuts");
         }
     }
@@ -106,7 +106,7 @@ public final class SupervisorThread implements AutoCloseable {
         try {
             thread.join(CLOSE_TIMEOUT_MS);
             cutterThread.join(CLOSE_TIMEOUT_MS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

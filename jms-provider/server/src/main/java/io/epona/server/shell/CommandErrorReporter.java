@@ -74,7 +74,7 @@ public final class CommandErrorReporter {
 
     private static String problem(ParameterException e) {
         if (e instanceof UnmatchedArgumentException unmatched) {
-            String word = unmatched.getUnmatched().get(0);
+            String word = unmatched.getUnmatched().getFirst();
             CommandSpec command = e.getCommandLine().getCommandSpec();
             Collection<String> known = unmatched.isUnknownOption()
                     ? command.optionsMap().keySet()

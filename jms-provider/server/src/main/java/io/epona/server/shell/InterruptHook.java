@@ -18,7 +18,7 @@ public final class InterruptHook {
     public void disarm() {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException e) {
+        } catch (IllegalStateException _) {
             // The JVM is already shutting down, so the action has started and cannot be removed.
         }
     }

@@ -76,7 +76,7 @@ public final class NewDirectoryCheck {
     public static boolean isVisiblyOf(DirectoryKind kind, Path directory) throws IOException {
         try {
             return kind.matches(directory);
-        } catch (AccessDeniedException e) {
+        } catch (AccessDeniedException _) {
             return false;
         }
     }

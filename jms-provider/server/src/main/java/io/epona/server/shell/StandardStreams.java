@@ -51,7 +51,7 @@ public record StandardStreams(InputStream in, OutputStream out, BooleanSupplier 
     private static boolean hasPosition(FileOutputStream stream) {
         try {
             return stream.getChannel().position() > 0;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -25,7 +25,7 @@ public final class Terminals {
     public static boolean mayShareScreen() {
         try {
             return isStandardError() && !FileStatus.isRegularFile(Path.of("/proc/self/fd/1"));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return true;
         }
     }
@@ -36,7 +36,7 @@ public final class Terminals {
             String target = Files.readSymbolicLink(Path.of("/proc/self/fd/" + descriptor))
                     .toString();
             return target.startsWith("/dev/pts/") || target.startsWith("/dev/tty");
-        } catch (IOException | UnsupportedOperationException e) {
+        } catch (IOException | UnsupportedOperationException _) {
             return false;
         }
     }

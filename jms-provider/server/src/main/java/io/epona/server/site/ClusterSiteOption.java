@@ -74,7 +74,7 @@ public final class ClusterSiteOption {
                 .toList();
         List<List<String>> found =
                 calls.stream().flatMap(call -> call.join().stream()).toList();
-        return found.stream().anyMatch(members -> Collections.disjoint(members, found.get(0)));
+        return found.stream().anyMatch(members -> Collections.disjoint(members, found.getFirst()));
     }
 
     /**
@@ -87,7 +87,7 @@ public final class ClusterSiteOption {
         try {
             List<ClusterMemberRow> rows = new SiteAdmin(one, PROBE_TIMEOUT).cluster();
             return Optional.of(rows.stream().map(ClusterMemberRow::address).toList());
-        } catch (IOException | RequestRejectedException e) {
+        } catch (IOException | RequestRejectedException _) {
             return Optional.empty();
         }
     }

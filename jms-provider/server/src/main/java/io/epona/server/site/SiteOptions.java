@@ -78,19 +78,19 @@ final class SiteOptions {
             // The URL of an application lists both sites.
             throw new IllegalArgumentException("the URL does not name one host, so --site is required");
         }
-        return Stream.of(List.of(new EponaUri.Host(uri.hosts().get(0).name(), SiteEndpoint.DEFAULT_PORT)));
+        return Stream.of(List.of(new EponaUri.Host(uri.hosts().getFirst().name(), SiteEndpoint.DEFAULT_PORT)));
     }
 
     SiteAdmin one(BrokerLoginOptions login) throws CommandFailedException, IOException {
         if (sites.size() > 1) {
             throw new CommandFailedException(CliExitCode.USAGE, "this command takes one --site", null);
         }
-        return all(login).get(0);
+        return all(login).getFirst();
     }
 
     /** Whether these are shards, which change their roles together. */
     static boolean areShards(List<SiteAdmin> named) throws CommandFailedException {
-        return named.size() > 1 || send(named.get(0)::status).shard().exists();
+        return named.size() > 1 || send(named.getFirst()::status).shard().exists();
     }
 
     ShardedSiteAdmin together(List<SiteAdmin> shards) {

@@ -69,7 +69,7 @@ final class SitePromoteCommand implements Callable<Integer> {
             warnOfDiscardedRecords(changes);
             return CliExitCode.OK;
         }
-        SiteAdmin site = named.get(0);
+        SiteAdmin site = named.getFirst();
         RoleChange change = SiteOptions.send(site::promote);
         print(site, change);
         sites.requireComplete(change);
@@ -90,7 +90,7 @@ final class SitePromoteCommand implements Callable<Integer> {
      * cut in common with others.
      */
     private static boolean isOneWithoutRole(List<SiteAdmin> named) throws CommandFailedException {
-        return named.size() == 1 && SiteOptions.send(named.get(0)::status).role() == SiteRole.NONE;
+        return named.size() == 1 && SiteOptions.send(named.getFirst()::status).role() == SiteRole.NONE;
     }
 
     private void print(SiteAdmin site, RoleChange change) {

@@ -39,7 +39,7 @@ final class SiteSwitchoverCommand implements Callable<Integer> {
         List<SiteAdmin> named = sites.all(options.broker());
         List<RoleChange> changes = SiteOptions.areShards(named)
                 ? SiteOptions.send(sites.together(named)::switchOver)
-                : List.of(SiteOptions.send(named.get(0)::switchOver));
+                : List.of(SiteOptions.send(named.getFirst()::switchOver));
         for (int i = 0; i < named.size(); i++) {
             sites.requireComplete(changes.get(i));
             print(named.get(i), changes.get(i));

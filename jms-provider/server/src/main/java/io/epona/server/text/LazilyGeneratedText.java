@@ -29,7 +29,7 @@ public interface LazilyGeneratedText {
     /** The number of UTF-16 code units; generates the text to count them. */
     default long length() throws IOException {
         long[] count = {0};
-        writeTo((part, offset, length) -> count[0] += length);
+        writeTo((_, _, length) -> count[0] += length);
         return count[0];
     }
 

@@ -37,7 +37,7 @@ public final class SettingText {
     public static boolean existsAsWritten(String path) {
         try {
             return FileStatus.exists(Path.of(path));
-        } catch (AccessDeniedException | InvalidPathException e) {
+        } catch (AccessDeniedException | InvalidPathException _) {
             return false;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

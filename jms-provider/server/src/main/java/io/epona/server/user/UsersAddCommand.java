@@ -115,7 +115,7 @@ final class UsersAddCommand implements Callable<Integer> {
         try {
             return FileStatus.isRegularFile(path)
                     && TextLineReader.all(path).stream().allMatch(String::isBlank);
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException | IllegalArgumentException _) {
             // The edit reports it.
             return false;
         }

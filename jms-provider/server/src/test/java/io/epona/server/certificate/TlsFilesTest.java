@@ -138,7 +138,7 @@ class TlsFilesTest {
         Process openssl;
         try {
             openssl = new ProcessBuilder(command).start();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Assumptions.abort("needs openssl");
         }
         assertEquals(0, openssl.waitFor());

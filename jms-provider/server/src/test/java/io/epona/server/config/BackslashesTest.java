@@ -103,7 +103,7 @@ class BackslashesTest {
 
         assertEquals("CORPbroker", read.text(ConfigKey.NAME));
         assertEquals(2, read.warnings().size());
-        assertTrue(read.warnings().get(0).matches("backslash .* key=name .* line=1"), read.warnings()::toString);
+        assertTrue(read.warnings().getFirst().matches("backslash .* key=name .* line=1"), read.warnings()::toString);
     }
 
     @Test

@@ -222,6 +222,8 @@ class ConfigEnvironmentTest {
                 read("EPONA_DESTINATIONS=" + pattern + ".maxMessages=1").warnings();
 
         assertFalse(warnings.isEmpty());
-        assertTrue(warnings.get(0).endsWith("pattern=" + pattern + " variable=EPONA_DESTINATIONS"), warnings::toString);
+        assertTrue(
+                warnings.getFirst().endsWith("pattern=" + pattern + " variable=EPONA_DESTINATIONS"),
+                warnings::toString);
     }
 }

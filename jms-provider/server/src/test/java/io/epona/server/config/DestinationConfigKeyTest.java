@@ -47,7 +47,7 @@ class DestinationConfigKeyTest {
         DestinationSettings.Rule rule = DestinationConfigKey.withRule(
                         DestinationSettings.DEFAULT, "#", DestinationKey::defaultText)
                 .rules()
-                .get(0);
+                .getFirst();
 
         assertEquals(new DestinationSettings.Rule(rule.pattern(), DeliveryPolicy.DEFAULT), rule);
     }
@@ -63,7 +63,7 @@ class DestinationConfigKeyTest {
     private static boolean isProperty(String key, String value) {
         try {
             return !new DestinationProperties(new TreeMap<>(Map.of(key, value))).isEmpty();
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return false;
         }
     }

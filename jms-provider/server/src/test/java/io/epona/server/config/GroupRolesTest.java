@@ -24,8 +24,8 @@ class GroupRolesTest {
     private final List<String> warnings = new ArrayList<>();
 
     private Set<String> roles(String setting, Account account) throws Exception {
-        DirectorySettings settings = new DirectorySettings(
-                (user, secret) -> account, null, GroupRoles.parse(setting, warnings::add), Duration.ZERO);
+        DirectorySettings settings =
+                new DirectorySettings((_, _) -> account, null, GroupRoles.parse(setting, warnings::add), Duration.ZERO);
         return new DirectoryAuthenticator(settings)
                 .authenticate(Users.none(), LoginMechanism.LDAP, account.name(), "secret")
                 .get(1, TimeUnit.MINUTES)

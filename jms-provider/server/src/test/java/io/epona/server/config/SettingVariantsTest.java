@@ -125,7 +125,8 @@ class SettingVariantsTest {
 
         for (ServerConfiguration read : List.of(ofFile("data=" + literal), ofVariable("EPONA_DATA", literal))) {
             assertEquals(literal, read.text(ConfigKey.DATA));
-            assertTrue(read.warnings().get(0).startsWith("path exists as it is written"), read.warnings()::toString);
+            assertTrue(
+                    read.warnings().getFirst().startsWith("path exists as it is written"), read.warnings()::toString);
         }
     }
 

@@ -94,7 +94,8 @@ class ClusterCheckTest {
         List<String> lines = report.findings().stream().map(HealthFinding::line).toList();
         assertEquals(1, lines.size(), lines::toString);
         assertTrue(
-                lines.get(0).matches(".*node 1 accepts connections, but does not respond.*frozen.*"), lines::toString);
+                lines.getFirst().matches(".*node 1 accepts connections, but does not respond.*frozen.*"),
+                lines::toString);
     }
 
     @Test
@@ -108,7 +109,7 @@ class ClusterCheckTest {
 
         List<String> lines = report.findings().stream().map(HealthFinding::line).toList();
         assertEquals(1, lines.size(), lines::toString);
-        assertTrue(lines.get(0).matches(".*does not have its address.*cluster.bindAddress.*"), lines::toString);
+        assertTrue(lines.getFirst().matches(".*does not have its address.*cluster.bindAddress.*"), lines::toString);
     }
 
     private static void echo(DatagramSocket socket, int maxLength) {
@@ -131,7 +132,7 @@ class ClusterCheckTest {
 
         assertEquals(1, lines.size(), lines::toString);
         assertTrue(
-                lines.get(0).matches(".*node 1 receives small datagrams, but no full-size.*length=1408.*"),
+                lines.getFirst().matches(".*node 1 receives small datagrams, but no full-size.*length=1408.*"),
                 lines::toString);
         assertEquals(List.of(), findingsIfEchoedUpTo(1408));
     }

@@ -115,7 +115,7 @@ class ReceiveAndPrintLoopTest {
     }
 
     private MessageConsumer consumer() {
-        return (MessageConsumer) fake(MessageConsumer.class, name -> {
+        return (MessageConsumer) fake(MessageConsumer.class, _ -> {
             String body = bodies.poll();
             return body == null ? null : message(body);
         });
@@ -133,8 +133,6 @@ class ReceiveAndPrintLoopTest {
 
     private static Object fake(Class<?> type, Function<String, Object> response) {
         return Proxy.newProxyInstance(
-                type.getClassLoader(),
-                new Class<?>[] {type},
-                (proxy, method, arguments) -> response.apply(method.getName()));
+                type.getClassLoader(), new Class<?>[] {type}, (_, method, _) -> response.apply(method.getName()));
     }
 }

@@ -59,7 +59,7 @@ class HealthFindingTest {
                 findings.stream().map(HealthFinding::line).toList());
         assertEquals(
                 "The broker has a background job that keeps failing: compaction (cause). Check its disk and its log.",
-                findings.get(0).sentence());
+                findings.getFirst().sentence());
         assertEquals(List.of(), findings(""));
     }
 }

@@ -15,6 +15,6 @@ class PrometheusMetricTest {
         CounterSnapshot counter = (CounterSnapshot)
                 new PrometheusMetric(name, "help", 0).snapshot(List.of(List.of(1_500L)), List.of(Labels.EMPTY));
 
-        assertEquals(expected, counter.getDataPoints().get(0).getValue());
+        assertEquals(expected, counter.getDataPoints().getFirst().getValue());
     }
 }

@@ -14,7 +14,7 @@ class SetupPlanTest {
     @Test
     void shouldGiveEachHostTheSamePortsAndACertificateOfItsOwn() {
         SetupPlan plan = SetupPlan.of(List.of("a.example", "192.0.2.1", "2001:db8::1"), List.of("lb.example"), 7667);
-        SetupPlan.Node first = plan.nodes().get(0);
+        SetupPlan.Node first = plan.nodes().getFirst();
 
         assertEquals("a.example:7670,192.0.2.1:7670,[2001:db8::1]:7670", plan.members());
         assertEquals("0.0.0.0", plan.listenAddress(first));
@@ -33,7 +33,7 @@ class SetupPlanTest {
     void shouldOpenTheConsoleOnlyOnAllAddresses() {
         SetupPlan named = SetupPlan.of(List.of(), List.of("mq.example"), 7667);
         SetupPlan open = SetupPlan.of(List.of(), List.of(), 7667).onAllAddresses();
-        SetupPlan.Node node = open.nodes().get(0);
+        SetupPlan.Node node = open.nodes().getFirst();
 
         assertEquals("127.0.0.1", named.httpListenAddress(node));
         assertEquals("0.0.0.0", open.httpListenAddress(node));
@@ -45,7 +45,7 @@ class SetupPlanTest {
     void shouldOpenABrokerWhoseHostIsNamed() {
         SetupPlan plan = SetupPlan.of(List.of(), List.of("mq.example"), 7667);
 
-        assertEquals("0.0.0.0", plan.listenAddress(plan.nodes().get(0)));
+        assertEquals("0.0.0.0", plan.listenAddress(plan.nodes().getFirst()));
         assertEquals("epona+tls://mq.example:7667?tlsTrust=a/b%20%26%2B", plan.uri(Path.of("a", "b &+")));
     }
 

@@ -29,7 +29,7 @@ class ShellSyntaxTest {
         String authority = "C:/my broker/authority.pem";
         String uri = SetupPlan.of(List.of(), List.of(), 7667).uri(Path.of(authority));
 
-        String command = ShellSyntax.WINDOWS.statusCommands(Path.of(""), uri).get(0);
+        String command = ShellSyntax.WINDOWS.statusCommands(Path.of(""), uri).getFirst();
 
         String printedUri = command.split("\"")[1];
         assertEquals("epona+tls://127.0.0.1:7667?tlsTrust=" + authority, printedUri);

@@ -34,7 +34,7 @@ class JsonWriterTest {
     @Test
     void shouldThrowTheFailureOfTheSink() {
         IOException failure = new IOException("Broken pipe");
-        TextSink broken = (text, offset, length) -> {
+        TextSink broken = (_, _, _) -> {
             throw failure;
         };
 

@@ -17,7 +17,7 @@ public enum Command {
     static Command parse(String line) {
         try {
             return valueOf(line);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             // The line is not quoted: after a wrong content-length, it is part of a body.
             throw StompException.malformed("unknown STOMP command: length=" + line.length());
         }

@@ -72,7 +72,7 @@ public record Frame(Command command, Map<String, String> headers, byte[] body) {
     public static long parseNumber(String text) {
         try {
             return Long.parseLong(text.strip());
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return -1;
         }
     }

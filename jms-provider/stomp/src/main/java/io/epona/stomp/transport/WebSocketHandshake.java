@@ -158,7 +158,7 @@ final class WebSocketHandshake {
                         null);
                 response.release();
                 return response.replace(Unpooled.EMPTY_BUFFER);
-            } catch (WebSocketHandshakeException e) {
+            } catch (WebSocketHandshakeException _) {
                 return null;
             }
         }

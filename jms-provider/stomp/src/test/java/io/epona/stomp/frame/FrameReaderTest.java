@@ -70,7 +70,7 @@ class FrameReaderTest {
                 "SEND\ncontent-length:" + body.length() + "\n\n" + body + "\0", "MESSAGE_TOO_LONG");
 
         errors.forEach((input, error) ->
-                assertEquals(excess > 0 ? error : "SEND", read(input).get(0).split(" ")[0]));
+                assertEquals(excess > 0 ? error : "SEND", read(input).getFirst().split(" ")[0]));
     }
 
     @Test

@@ -75,7 +75,7 @@ class WebSocketCodecTest {
     private static String decode(byte[] input, Random pieces, int maxPiece) {
         StringBuilder data = new StringBuilder();
         WebSocketDecoder decoder =
-                new WebSocketDecoder(bytes -> data.append(ByteBufUtil.hexDump(bytes)), ping -> data.append("ping"));
+                new WebSocketDecoder(bytes -> data.append(ByteBufUtil.hexDump(bytes)), _ -> data.append("ping"));
         ByteBuf in = Unpooled.wrappedBuffer(input.clone());
         try {
             while (in.isReadable()) {
@@ -84,7 +84,7 @@ class WebSocketCodecTest {
                 }
             }
             return data.toString();
-        } catch (StompException e) {
+        } catch (StompException _) {
             return data + "error";
         }
     }

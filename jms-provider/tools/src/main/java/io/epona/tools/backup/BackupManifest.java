@@ -32,7 +32,7 @@ record BackupManifest(String origin, Instant time, List<BackupSegmentFile> files
 
     /** Where the log ends. */
     long end() {
-        BackupSegmentFile last = files.get(files.size() - 1);
+        BackupSegmentFile last = files.getLast();
         return last.base() + last.length();
     }
 
@@ -70,7 +70,7 @@ record BackupManifest(String origin, Instant time, List<BackupSegmentFile> files
     /** @throws IOException if it is missing, damaged, or of another format */
     static BackupManifest read(StorageDirectory backup) throws IOException {
         List<String> lines = readLines(backup);
-        if (!lines.get(0).equals(FORMAT)) {
+        if (!lines.getFirst().equals(FORMAT)) {
             throw new IOException("directory has the backup of several shards, not of one broker: directory=" + backup);
         }
         return parse(lines.subList(1, lines.size()));
@@ -91,9 +91,9 @@ record BackupManifest(String origin, Instant time, List<BackupSegmentFile> files
         List<String> lines = body.lines().toList();
         if (!text.equals(body + checksumLine(body)) || lines.size() <= HEAD_LINES) {
             throw new IOException("backup is damaged, " + FILE + " fails its checksum: directory=" + backup);
-        } else if (!List.of(FORMAT, SHARDED_FORMAT, ROLLBACK_FORMAT).contains(lines.get(0))) {
+        } else if (!List.of(FORMAT, SHARDED_FORMAT, ROLLBACK_FORMAT).contains(lines.getFirst())) {
             throw new IOException(
-                    "backup has an unknown format, use a newer release: directory=" + backup + " " + lines.get(0));
+                    "backup has an unknown format, use a newer release: directory=" + backup + " " + lines.getFirst());
         }
         return lines;
     }

@@ -57,7 +57,7 @@ public final class BackupReader {
     public BackupSummary verify() throws IOException {
         for (BackupSegmentFile file : manifest.files()) {
             report(Phase.CHECKING_FILES, file);
-            read(file, block -> {});
+            read(file, _ -> {});
         }
         return recover(view()).summary();
     }
@@ -90,7 +90,7 @@ public final class BackupReader {
     }
 
     private void report(Phase phase, BackupSegmentFile next) {
-        long start = manifest.files().get(0).base();
+        long start = manifest.files().getFirst().base();
         progress.onProgress(phase, next.base() - start, manifest.end() - start);
     }
 

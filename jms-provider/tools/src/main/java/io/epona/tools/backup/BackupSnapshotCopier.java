@@ -111,7 +111,7 @@ final class BackupSnapshotCopier {
 
     /** Returns null if the file is damaged. */
     private BackupSegmentFile check(BackupSegmentFile file) throws IOException {
-        return file.readIntact(backup, block -> {}) ? file : null;
+        return file.readIntact(backup, _ -> {}) ? file : null;
     }
 
     /**

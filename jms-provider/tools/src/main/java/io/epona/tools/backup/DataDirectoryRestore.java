@@ -21,7 +21,7 @@ public final class DataDirectoryRestore {
      * unfinished, so that a script or a service cannot go on to start an empty broker there.
      */
     public static BackupSummary run(Path backup, Path data, BackupProgress progress) throws IOException {
-        return run(BackupReader.open(existing(backup), progress), data, journal -> {});
+        return run(BackupReader.open(existing(backup), progress), data, _ -> {});
     }
 
     /** Changes the restored journal in this directory, before a broker can use it. */

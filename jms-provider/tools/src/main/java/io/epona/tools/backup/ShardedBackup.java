@@ -45,14 +45,14 @@ public final class ShardedBackup {
     public static boolean isIn(Path directory) {
         try {
             return isSharded(BackupManifest.readLines(DataDirectoryRestore.existing(directory)));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }
 
     private static boolean isSharded(List<String> lines) {
         return List.of(BackupManifest.SHARDED_FORMAT, BackupManifest.ROLLBACK_FORMAT)
-                .contains(lines.get(0));
+                .contains(lines.getFirst());
     }
 
     /** @throws IOException if the directory has no complete backup of shards */
@@ -69,7 +69,7 @@ public final class ShardedBackup {
                 sections.put(Integer.valueOf(line.substring(SHARD.length())), new ArrayList<>());
             } else if (line.startsWith(ROLLBACK)) {
                 rollbacks
-                        .computeIfAbsent(sections.lastKey(), shard -> new ArrayList<>())
+                        .computeIfAbsent(sections.lastKey(), _ -> new ArrayList<>())
                         .add(BranchXid.parse(line.substring(ROLLBACK.length())));
             } else {
                 sections.get(sections.lastKey()).add(line);

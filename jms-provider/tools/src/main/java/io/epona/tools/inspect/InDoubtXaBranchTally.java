@@ -17,7 +17,7 @@ final class InDoubtXaBranchTally {
 
     void addLarge(BranchPending effect, int recordLength) {
         add(effect.branch(), recordLength);
-        largeByBranch.computeIfAbsent(effect.branch(), key -> new ArrayList<>()).add(effect.transaction());
+        largeByBranch.computeIfAbsent(effect.branch(), _ -> new ArrayList<>()).add(effect.transaction());
     }
 
     void prepare(BranchPrepared effect, int recordLength) {

@@ -207,8 +207,7 @@ public final class JournalContentSummary implements AutoCloseable {
         List<Long> targets = effect.targets();
         Map<Long, List<Long>> routes = new HashMap<>();
         for (int i = 0; i < destinations.size(); i++) {
-            routes.computeIfAbsent(destinations.get(i), key -> new ArrayList<>())
-                    .add(targets.get(i));
+            routes.computeIfAbsent(destinations.get(i), _ -> new ArrayList<>()).add(targets.get(i));
         }
         long shift = effect.shift();
         routes.forEach((destination, receivers) -> {

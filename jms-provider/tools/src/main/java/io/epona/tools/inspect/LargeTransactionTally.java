@@ -29,9 +29,8 @@ final class LargeTransactionTally {
     /** Adds a message, or updates its position after relocation. */
     void add(PendingAdded effect, long position, int recordLength) {
         byTransaction
-                .computeIfAbsent(effect.transaction(), key -> new HashMap<>())
-                .computeIfAbsent(
-                        effect.destination(), key -> new Sends(effect.message(), new PagedMessageIndex(memory)))
+                .computeIfAbsent(effect.transaction(), _ -> new HashMap<>())
+                .computeIfAbsent(effect.destination(), _ -> new Sends(effect.message(), new PagedMessageIndex(memory)))
                 .byOrdinal()
                 .put(effect.ordinal(), position, recordLength, 0);
     }

@@ -69,7 +69,7 @@ final class MessageRecordDescriber {
     private Row describeBatched() {
         try {
             return messages.describe(record.stored());
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             return new EffectRows.UndecodableMessage("message cannot be decoded");
         }
     }

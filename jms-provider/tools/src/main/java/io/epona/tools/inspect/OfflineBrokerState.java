@@ -35,7 +35,7 @@ public final class OfflineBrokerState implements AutoCloseable {
                 settings.with(pagedTo(pageFile)),
                 new DestinationPolicyResolver(settings.destinations()),
                 new DeadlineHeap<>(),
-                queue -> {},
+                _ -> {},
                 () -> 0);
     }
 

@@ -119,7 +119,7 @@ public record OfflineConsistencyCheck(boolean isConclusive, List<String> problem
             // The audit counts the pages of the known queues only.
             queue.retire();
         }
-        problems.addAll(new ConsistencyCheck(state, log, List.of()).run(clients -> {}));
+        problems.addAll(new ConsistencyCheck(state, log, List.of()).run(_ -> {}));
         long messageCount = 0;
         for (MessageQueue queue : state.destinations().durableQueues()) {
             messageCount += queue.messageCount();

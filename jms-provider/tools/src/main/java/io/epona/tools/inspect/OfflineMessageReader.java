@@ -100,7 +100,7 @@ public final class OfflineMessageReader implements Closeable {
             if (record == null) {
                 return salvage(file.unverifiedRecord(position), number);
             }
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return null;
         }
         buffer.wrap(record);
@@ -150,7 +150,7 @@ public final class OfflineMessageReader implements Closeable {
         ExternalBody body = message.externalBody();
         try {
             return body == null ? MessageExportDecoder.read(message.decode()) : decodeWithBody(message, body);
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return null;
         }
     }

@@ -124,7 +124,7 @@ public final class QueueContentSummary {
     /** The numbers of the messages that a restart would recover, in ascending order. */
     public long[] liveNumbers() {
         LongStream.Builder numbers = LongStream.builder();
-        PagedMessageIndex.forEach(List.of(live), (number, position, length) -> numbers.add(number));
+        PagedMessageIndex.forEach(List.of(live), (number, _, _) -> numbers.add(number));
         return numbers.build().toArray();
     }
 

@@ -50,7 +50,7 @@ final class TypedValueExportDecoder {
             return values.stream()
                     .map(each -> new Entry(requireText(each.name()), value(each.kind(), each.bits(), each.content())))
                     .toList();
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             // Malformed values from a faulty client are kept unchanged.
             return null;
         }

@@ -40,7 +40,7 @@ final class BlockingJournalWriter implements AutoCloseable {
 
     /** Creates a journal that is not used before it is closed, so only {@link #close} waits for an fsync. */
     static BlockingJournalWriter openSyncedOnClose(JournalConfig config) throws JournalOpenException {
-        return new BlockingJournalWriter(config, DurabilityLevel.OS, view -> {});
+        return new BlockingJournalWriter(config, DurabilityLevel.OS, _ -> {});
     }
 
     Journal journal() {

@@ -41,7 +41,7 @@ public final class CopiedSite {
                 .segmentLength(SEGMENT_LENGTH)
                 .spareSegments(0)
                 .build();
-        try (BlockingJournalWriter writer = BlockingJournalWriter.open(config, view -> {})) {
+        try (BlockingJournalWriter writer = BlockingJournalWriter.open(config, _ -> {})) {
             EffectsSchemaVersions.flagAsRestored(writer.journal());
             if (original.role() != SiteRole.NONE) {
                 SiteStore.override(original.restored(), writer.journal());

@@ -39,7 +39,7 @@ public final class DamageTolerantJournal implements Closeable {
     public static DamageTolerantJournal open(Path directory, Path elsewhere) throws IOException, JournalOpenException {
         try {
             return new DamageTolerantJournal(ReadOnlyJournalInspector.open(directory), directory, null);
-        } catch (JournalCorruptException e) {
+        } catch (JournalCorruptException _) {
             return stage(directory, elsewhere == null ? ToolPageFile.directories() : List.of(elsewhere));
         }
     }

@@ -279,7 +279,7 @@ public final class DamagedJournalAssembler {
     static void link(Path staged, Path file) throws IOException {
         try {
             Files.createSymbolicLink(staged, file.toRealPath());
-        } catch (FileSystemException | UnsupportedOperationException e) {
+        } catch (FileSystemException | UnsupportedOperationException _) {
             // Windows requires a privilege for symbolic links, and some file systems have none.
             Files.copy(file, staged);
         }

@@ -37,7 +37,7 @@ final class ImportedDefinitionsWriter {
     }
 
     DefinitionsPlan plan(ExportedBrokerState source) {
-        return new DefinitionsPlan(BrokerDefinitions.of(state, uri -> true), source.definitions(), false);
+        return new DefinitionsPlan(BrokerDefinitions.of(state, _ -> true), source.definitions(), false);
     }
 
     void writeDestinations(ExportedBrokerState source) throws InvalidImportException {

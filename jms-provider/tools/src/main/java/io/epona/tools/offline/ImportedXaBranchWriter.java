@@ -65,7 +65,7 @@ final class ImportedXaBranchWriter {
 
     /** @param stored the message as it is journaled */
     void addSent(ImportedMessage message, StoredMessage stored) throws InvalidImportException {
-        Sends branch = sends.computeIfAbsent(message.branch().xid(), xid -> new Sends());
+        Sends branch = sends.computeIfAbsent(message.branch().xid(), _ -> new Sends());
 
         if (!message.branch().isLarge()) {
             branch.inMemory.add(stored);

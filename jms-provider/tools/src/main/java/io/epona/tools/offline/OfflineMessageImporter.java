@@ -94,7 +94,7 @@ public final class OfflineMessageImporter implements AutoCloseable {
             public void onRecord(JournalRecordView view) {
                 try {
                     recovery.onRecord(view);
-                } catch (IllegalStateException | IndexOutOfBoundsException e) {
+                } catch (IllegalStateException | IndexOutOfBoundsException _) {
                     unknownCount++;
                 }
             }

@@ -40,7 +40,7 @@ final class BranchFiles {
             if (branch.isCommitting() || isUndecided(branch.xid())) {
                 branch.work().consumed().forEach((queue, messages) -> {
                     Long2ObjectHashMap<BranchXid> byNumber =
-                            consumers.computeIfAbsent(queue.number(), key -> new Long2ObjectHashMap<>());
+                            consumers.computeIfAbsent(queue.number(), _ -> new Long2ObjectHashMap<>());
                     messages.durableNumbers().forEachOrderedLong(number -> byNumber.put(number, branch.xid()));
                 });
             }
@@ -79,8 +79,8 @@ final class BranchFiles {
     }
 
     private String add(BranchXid xid, String suffix) {
-        String file = PREFIX + numbers.computeIfAbsent(xid, key -> numbers.size() + 1) + suffix + ".jsonl";
-        files.computeIfAbsent(xid, key -> new TreeSet<>()).add(file);
+        String file = PREFIX + numbers.computeIfAbsent(xid, _ -> numbers.size() + 1) + suffix + ".jsonl";
+        files.computeIfAbsent(xid, _ -> new TreeSet<>()).add(file);
         return file;
     }
 

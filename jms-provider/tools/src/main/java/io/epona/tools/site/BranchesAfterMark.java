@@ -35,7 +35,7 @@ final class BranchesAfterMark {
     void onPrepared(BranchPreparedDecoder effect) {
         // A branch takes a message number when it is prepared, and keeps it in compaction's copies.
         boolean isEarlier = effect.branch() <= lastNumberAtMark;
-        effect.producers().forEach(producer -> {});
+        effect.producers().forEach(_ -> {});
         BranchXid xid = StoredXid.read(effect).toXid();
         if (isEarlier || isOpen(xid)) {
             inDoubt.add(xid);

@@ -32,7 +32,7 @@ import java.util.function.Consumer;
  */
 final class ChangesAfterMark {
     private static final long NONE = Long.MAX_VALUE;
-    private static final Consumer<JournalRecordView> IGNORE = view -> {};
+    private static final Consumer<JournalRecordView> IGNORE = _ -> {};
 
     private final StateAtMark atMark;
     private final boolean infers;
@@ -188,8 +188,7 @@ final class ChangesAfterMark {
     private void onInserted(long position) {
         groupQueue = message.targets().queue(0);
         groupInserted.addLong(message.number());
-        inserted.computeIfAbsent(groupQueue, key -> new PagedMessageIndex(memory))
-                .put(message.number(), position, 0, 0);
+        inserted.computeIfAbsent(groupQueue, _ -> new PagedMessageIndex(memory)).put(message.number(), position, 0, 0);
     }
 
     private boolean wasInserted(int queue, long number) {
@@ -218,7 +217,7 @@ final class ChangesAfterMark {
         for (MessagesRemovedDecoder.NumbersDecoder removed : effect.numbers()) {
             if (isGroupHandover && wasSent(removed.number())) {
                 sentAndHandedOver
-                        .computeIfAbsent((int) effect.queue(), key -> new PagedMessageIndex(memory))
+                        .computeIfAbsent((int) effect.queue(), _ -> new PagedMessageIndex(memory))
                         .put(removed.number(), view.position(), 0, 0);
             } else {
                 // The commit of a large transaction removes its own messages from the subscriptions
@@ -230,7 +229,7 @@ final class ChangesAfterMark {
 
     private void infer(int queue, long number, long position) {
         if (infers && number < firstSent && !wasInserted(queue, number) && !atMark.wasRecovered(queue, number)) {
-            PagedMessageIndex index = inferred.computeIfAbsent(queue, key -> new PagedMessageIndex(memory));
+            PagedMessageIndex index = inferred.computeIfAbsent(queue, _ -> new PagedMessageIndex(memory));
             if (index.position(number) == PagedMessageIndex.NOWHERE) {
                 index.put(number, position, 0, 0);
             }

@@ -131,7 +131,7 @@ final class DifferenceList {
 
     private static Map<String, Object> definitions(BrokerState state, String kind) {
         Map<String, Object> byName = new HashMap<>();
-        BrokerDefinitions.of(state, uri -> true)
+        BrokerDefinitions.of(state, _ -> true)
                 .ofKind(kind)
                 .forEach(each -> byName.put(each.describe(), each.row().toMap()));
         return byName;

@@ -94,7 +94,7 @@ final class HandoversAfterMark {
             takenInOrder.add(taken);
             for (long number : numbers) {
                 lastTaken
-                        .computeIfAbsent(taken.queue(), key -> new PagedMessageIndex(memory))
+                        .computeIfAbsent(taken.queue(), _ -> new PagedMessageIndex(memory))
                         .put(number, (long) Long.BYTES * takenInOrder.size(), 0, 0);
             }
         }
@@ -103,7 +103,7 @@ final class HandoversAfterMark {
     /** Called when the messages of the last transfer are removed, because the target has confirmed it. */
     void onRemoved() {
         if (!takenInOrder.isEmpty() && !isForOtherQueue) {
-            removedTransfers.add(takenInOrder.get(takenInOrder.size() - 1).number());
+            removedTransfers.add(takenInOrder.getLast().number());
         }
     }
 

@@ -117,9 +117,10 @@ public final class LossReport {
                 shards.add(shard);
                 shard.read(each, warnings, nowMs);
             }
-            LossReport report = new LossReport(shards.get(0), shards.subList(1, shards.size()), output, nowMs);
+            LossReport report = new LossReport(shards.getFirst(), shards.subList(1, shards.size()), output, nowMs);
             report.lost.findArrived(shards);
-            return report.write(shards.get(0).mark(), shards.stream().anyMatch(ComparedSites::mayMissArrivals), gaps);
+            return report.write(
+                    shards.getFirst().mark(), shards.stream().anyMatch(ComparedSites::mayMissArrivals), gaps);
         } finally {
             CloseHelper.closeAll(shards);
         }

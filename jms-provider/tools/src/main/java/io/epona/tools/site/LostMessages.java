@@ -85,7 +85,7 @@ final class LostMessages {
         if (available.isEmpty()) {
             return;
         }
-        forEach((part, entry) -> {
+        forEach((_, entry) -> {
             if (!entry.isDamaged()) {
                 arrived.expect(entry);
             }
@@ -137,8 +137,8 @@ final class LostMessages {
     }
 
     private void forEach(EntryHandler handler) throws IOException {
-        ExportedMessageIterator messages = new ExportedMessageIterator(
-                atEnd, new RetainedMessageIndex(atEnd, Set.of()), uri -> true, false, nowMs);
+        ExportedMessageIterator messages =
+                new ExportedMessageIterator(atEnd, new RetainedMessageIndex(atEnd, Set.of()), _ -> true, false, nowMs);
         try (OfflineMessageReader reader = oldSite.newReader(atEnd.bodies())) {
             while (messages.next()) {
                 messages.omitQueues(queue -> promoted.hasMark() && promoted.contains(queue.number(), messages.number())
@@ -164,7 +164,7 @@ final class LostMessages {
         messages.queues()
                 .forEach(queue -> byConsumer
                         .computeIfAbsent(
-                                branches.consumerOf(queue.number(), messages.number()), key -> new LinkedHashSet<>())
+                                branches.consumerOf(queue.number(), messages.number()), _ -> new LinkedHashSet<>())
                         .add(queue));
         return byConsumer.entrySet().stream()
                 .map(each -> new Part(messages.number(), each.getValue(), each.getKey(), byConsumer.size() == 1))
@@ -234,7 +234,7 @@ final class LostMessages {
      * are left out, since they could conflict with the new site's.
      */
     private void writeDefinitions() throws IOException {
-        BrokerDefinitions all = BrokerDefinitions.of(atEnd.state(), uri -> true);
+        BrokerDefinitions all = BrokerDefinitions.of(atEnd.state(), _ -> true);
         ExportedBrokerState needed = new ExportedBrokerState();
         for (QueueReference queue : queues) {
             if (queue.find(promoted.state().destinations()) == null) {

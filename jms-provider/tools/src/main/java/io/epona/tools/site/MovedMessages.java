@@ -151,7 +151,7 @@ final class MovedMessages {
         own.changes()
                 .sentAndHandedOver()
                 .forEach((queue, numbers) -> PagedMessageIndex.forEach(
-                        List.of(numbers), (number, position, length) -> count[0] += isConsumed(queue, number) ? 1 : 0));
+                        List.of(numbers), (number, _, _) -> count[0] += isConsumed(queue, number) ? 1 : 0));
         return count[0];
     }
 

@@ -178,7 +178,7 @@ final class SiteLog implements Closeable {
     }
 
     long startPosition() {
-        return journal.inspection().segments().get(0).basePosition();
+        return journal.inspection().segments().getFirst().basePosition();
     }
 
     /** The queue with this number, even if it has been deleted; empty for a subscription. */

@@ -200,7 +200,7 @@ public final class ExportedBrokerState {
         String name = fields.requiredText("progress");
         try {
             return SubscriptionCatchUpProgress.valueOf(name);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw new InvalidImportException("progress is unknown: progress=" + name);
         }
     }

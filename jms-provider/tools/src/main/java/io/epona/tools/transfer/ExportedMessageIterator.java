@@ -100,7 +100,7 @@ public final class ExportedMessageIterator {
 
     /** Identifies the current message in an error. */
     public String describe() {
-        DestinationUri destination = source.destinationOf(entries.get(0).queue(), null);
+        DestinationUri destination = source.destinationOf(entries.getFirst().queue(), null);
         return (destination == null ? "" : "destination=" + destination + " ") + "number=" + number;
     }
 
@@ -111,7 +111,7 @@ public final class ExportedMessageIterator {
      * @return an entry is damaged if the message fails its checksum; null if the running broker has relocated it
      */
     public List<ExportedMessage> read(OfflineMessageReader reader) throws IOException {
-        return read(reader, queue -> true);
+        return read(reader, _ -> true);
     }
 
     /** Like {@link #read(OfflineMessageReader)}, for some of the message's queues. */
@@ -130,7 +130,7 @@ public final class ExportedMessageIterator {
             if (message == null) {
                 return null;
             }
-            byContent.computeIfAbsent(message, key -> new ArrayList<>()).add(entry);
+            byContent.computeIfAbsent(message, _ -> new ArrayList<>()).add(entry);
         }
         List<ExportedMessage> exported = new ArrayList<>();
         byContent.entrySet().stream()
@@ -152,7 +152,7 @@ public final class ExportedMessageIterator {
             DestinationUri destination = source.destinationOf(holder.queue(), sentTo);
             if (holder.queue() != history && isSelected.test(destination)) {
                 byDestination
-                        .computeIfAbsent(destination, key -> new ArrayList<>())
+                        .computeIfAbsent(destination, _ -> new ArrayList<>())
                         .add(holder);
             }
         }
@@ -175,7 +175,7 @@ public final class ExportedMessageIterator {
         QueuedMessageState state = new QueuedMessageState(
                 number,
                 !isQueued,
-                isQueued && destination.isQueue() ? delivery(holders.get(0), sentDueMs) : null,
+                isQueued && destination.isQueue() ? delivery(holders.getFirst(), sentDueMs) : null,
                 isQueued && !destination.isQueue() ? subscriptions(destination, sentTo, holders, sentDueMs) : null,
                 rescheduledMs < 0 ? null : rescheduledMs,
                 destination.equals(sentTo) ? null : sentTo.toString());

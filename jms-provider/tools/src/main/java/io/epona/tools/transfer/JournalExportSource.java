@@ -39,7 +39,7 @@ public final class JournalExportSource implements AutoCloseable {
     public void onRecord(JournalRecordView view) {
         try {
             recovery.onRecord(view);
-        } catch (IllegalStateException | IndexOutOfBoundsException e) {
+        } catch (IllegalStateException | IndexOutOfBoundsException _) {
             unknownCount++;
             return;
         }

@@ -39,7 +39,7 @@ public final class PreparedBranchExport {
      */
     public boolean forEachSent(OfflineMessageReader reader, Consumer<ExportedMessage> messages) throws IOException {
         List<StoredMessage> inMemory = new ArrayList<>();
-        branch.work().forEachSent((message, send) -> {
+        branch.work().forEachSent((message, _) -> {
             StoredMessage copy = StoredMessage.of(message.bytes());
             inMemory.add(new StoredMessage(copy.buffer(), 0, copy.length(), message.checksum()));
         });

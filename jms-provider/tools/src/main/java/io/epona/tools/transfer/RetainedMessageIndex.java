@@ -95,8 +95,8 @@ public final class RetainedMessageIndex {
         } else if (record.transaction() == 0) {
             add(record.number(), destination, position);
         } else {
-            pending.computeIfAbsent(record.transaction(), key -> new HashMap<>())
-                    .computeIfAbsent(destination, key -> newIndex())
+            pending.computeIfAbsent(record.transaction(), _ -> new HashMap<>())
+                    .computeIfAbsent(destination, _ -> newIndex())
                     .put(record.number(), position, 0, 0);
         }
     }
@@ -134,7 +134,7 @@ public final class RetainedMessageIndex {
             sent.forEach((destination, byOrdinal) -> {
                 PagedMessageIndex.forEach(
                         List.of(byOrdinal),
-                        (ordinal, position, length) -> add(effect.shift() + ordinal, destination, position));
+                        (ordinal, position, _) -> add(effect.shift() + ordinal, destination, position));
                 byOrdinal.discard();
             });
         }

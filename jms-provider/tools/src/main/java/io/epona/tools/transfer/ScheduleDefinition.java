@@ -53,7 +53,7 @@ public record ScheduleDefinition(
             CronExpression expression = CronExpression.parse(cron, ZoneId.of(zone));
             return new ScheduleDefinition(
                     name, expression.toString(), expression.zone(), destination, body, properties);
-        } catch (DateTimeException e) {
+        } catch (DateTimeException _) {
             throw new InvalidImportException(
                     "no such time zone: zone=" + zone + " allowed=Europe/Berlin,UTC,+01:00 and the like");
         } catch (IllegalArgumentException | RequestRejectedException e) {

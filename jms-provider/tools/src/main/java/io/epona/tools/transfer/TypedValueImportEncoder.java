@@ -35,7 +35,7 @@ final class TypedValueImportEncoder {
         Map.Entry<?, ?> typed = map.entrySet().iterator().next();
         try {
             return convert(field, name, typed.getKey().toString(), typed.getValue());
-        } catch (ClassCastException | NullPointerException | ArithmeticException | NumberFormatException e) {
+        } catch (ClassCastException | NullPointerException | ArithmeticException | NumberFormatException _) {
             throw new InvalidImportException(
                     "value does not match its type: field=" + field + " type=" + typed.getKey());
         }

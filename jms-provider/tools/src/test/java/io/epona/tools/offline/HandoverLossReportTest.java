@@ -148,7 +148,7 @@ class HandoverLossReportTest {
 
     private static LossReport.Summary compare(Path oldSite, Path newSite) throws Exception {
         LossReport.Journals journals = new LossReport.Journals(oldSite, newSite, 0);
-        return LossReport.write(journals, List.of(), List.of(), new Discarded(), warning -> {}, NOW_MS);
+        return LossReport.write(journals, List.of(), List.of(), new Discarded(), _ -> {}, NOW_MS);
     }
 
     private static List<Step> upTo(Step end) {

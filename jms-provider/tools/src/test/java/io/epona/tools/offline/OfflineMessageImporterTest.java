@@ -69,7 +69,7 @@ class OfflineMessageImporterTest {
 
     private void append(int type, int version, int length) throws Exception {
         JournalConfig config = JournalConfig.builder(directory).build();
-        try (BlockingJournalWriter writer = BlockingJournalWriter.open(config, view -> {})) {
+        try (BlockingJournalWriter writer = BlockingJournalWriter.open(config, _ -> {})) {
             Journal journal = writer.journal();
             MutableDirectBuffer buffer = journal.claim(type, version, length);
             if (type == NumbersGivenEncoder.TEMPLATE_ID) {
@@ -174,7 +174,7 @@ class OfflineMessageImporterTest {
                     "queue://orders",
                     fetch.message(0, content.positionOf(NOW_US + 2)).destination());
         }
-        Files.delete(directory.resolve(segments.get(0).file()));
+        Files.delete(directory.resolve(segments.getFirst().file()));
         try (OfflineMessageReader fetch = new OfflineMessageReader(
                 directory, segments, new OfflineBrokerState().state().bodies())) {
             assertNull(fetch.message(0, content.positionOf(NOW_US + 1)));
@@ -184,7 +184,7 @@ class OfflineMessageImporterTest {
     @Test
     void shouldDescribeAScheduleThatHasProperties() throws Exception {
         JournalConfig config = JournalConfig.builder(directory).build();
-        try (BlockingJournalWriter writer = BlockingJournalWriter.open(config, view -> {})) {
+        try (BlockingJournalWriter writer = BlockingJournalWriter.open(config, _ -> {})) {
             JournalEffectWriter effects = new JournalEffectWriter(Durability.OS);
             effects.open(writer.journal());
             Map<String, String> properties = Map.of("region", "north", "kind", "daily");

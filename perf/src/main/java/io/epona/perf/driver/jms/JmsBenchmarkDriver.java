@@ -30,7 +30,7 @@ public final class JmsBenchmarkDriver implements BenchmarkDriver {
 
     /** @param connections must create XA connections if the workload uses XA */
     public JmsBenchmarkDriver(Callable<Connection> connections) {
-        this(connections, connections, (name, isTopic) -> name);
+        this(connections, connections, (name, _) -> name);
     }
 
     /** For consumers that connect in another way than producers. */

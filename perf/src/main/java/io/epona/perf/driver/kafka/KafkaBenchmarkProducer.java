@@ -51,7 +51,7 @@ final class KafkaBenchmarkProducer implements BenchmarkDriverProducer {
 
     @Override
     public void send(long sequence, byte[] body, int length, SendCompletion completion) {
-        producer.send(record(sequence, body, length), (metadata, failure) -> {
+        producer.send(record(sequence, body, length), (_, failure) -> {
             if (failure == null) {
                 completion.onConfirmed();
             } else {

@@ -48,7 +48,7 @@ public final class RabbitMqBenchmarkDriver implements BenchmarkDriver {
      */
     @Override
     public void checkReady() throws IOException, TimeoutException {
-        try (Connection first = connect(nodes.get(0))) {
+        try (Connection first = connect(nodes.getFirst())) {
             String queue = first.createChannel()
                     .queueDeclare("perf_ready", true, false, false, EXPIRING)
                     .getQueue();
@@ -63,7 +63,7 @@ public final class RabbitMqBenchmarkDriver implements BenchmarkDriver {
     @Override
     public void createDestinations(MeasurementContext context) throws IOException, TimeoutException {
         Map<String, Object> quorum = Map.of("x-queue-type", "quorum", "x-quorum-initial-group-size", nodes.size());
-        try (Connection connection = connect(nodes.get(0))) {
+        try (Connection connection = connect(nodes.getFirst())) {
             Channel channel = connection.createChannel();
             for (String queue : context.destinationNames()) {
                 channel.queueDeclare(queue, true, false, false, quorum);
@@ -73,7 +73,7 @@ public final class RabbitMqBenchmarkDriver implements BenchmarkDriver {
 
     @Override
     public void deleteDestinations(MeasurementContext context) throws IOException, TimeoutException {
-        try (Connection connection = connect(nodes.get(0))) {
+        try (Connection connection = connect(nodes.getFirst())) {
             Channel channel = connection.createChannel();
             for (String queue : context.destinationNames()) {
                 channel.queueDelete(queue);
@@ -88,7 +88,7 @@ public final class RabbitMqBenchmarkDriver implements BenchmarkDriver {
     }
 
     private Channel openChannel(Consumer<Exception> onFailure) throws IOException, TimeoutException {
-        Channel channel = connect(nodes.get(0)).createChannel();
+        Channel channel = connect(nodes.getFirst()).createChannel();
         channel.addShutdownListener(signal -> {
             if (!signal.isInitiatedByApplication()) {
                 onFailure.accept(signal);
@@ -110,7 +110,7 @@ public final class RabbitMqBenchmarkDriver implements BenchmarkDriver {
                     channel.basicConsume(
                             context.destinationName(queue),
                             false,
-                            (tag, delivery) -> {
+                            (_, delivery) -> {
                                 listener.onMessage(delivery.getBody(), delivery.getBody().length, queue);
                                 channel.basicAck(delivery.getEnvelope().getDeliveryTag(), false);
                             },

@@ -79,7 +79,7 @@ final class RocketMqBenchmarkProducer implements BenchmarkDriverProducer {
                 requests.acquire();
                 sendBatch(takeBatch());
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             // The producer is being closed.
         }
     }
@@ -117,7 +117,7 @@ final class RocketMqBenchmarkProducer implements BenchmarkDriverProducer {
             }
         };
         try {
-            producer.send(batch.stream().map(PendingSend::message).toList(), batch.get(0).queue, callback);
+            producer.send(batch.stream().map(PendingSend::message).toList(), batch.getFirst().queue, callback);
         } catch (Exception e) {
             callback.onException(e);
         }

@@ -47,7 +47,7 @@ public final class FaultyProvider implements Provider {
     }
 
     private <T> T faulty(Class<T> type, T target) {
-        InvocationHandler handler = (proxy, called, arguments) -> {
+        InvocationHandler handler = (_, called, arguments) -> {
             if (arguments != null && arguments[0] instanceof Xid xid) {
                 arguments[0] = BranchXid.of(format.id(), xid.getGlobalTransactionId(), xid.getBranchQualifier());
             }

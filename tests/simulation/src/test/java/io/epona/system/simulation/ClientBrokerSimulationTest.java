@@ -197,7 +197,7 @@ class ClientBrokerSimulationTest {
     @Test
     @Full
     void shouldRepeatATrialExactlyFromItsSeed() {
-        try (SimulationLog log = new SimulationLog(Level.WARN, line -> {})) {
+        try (SimulationLog log = new SimulationLog(Level.WARN, _ -> {})) {
             for (long seed = 1; seed <= 4; seed++) {
                 List<String> first = new ArrayList<>();
                 List<String> second = new ArrayList<>();
@@ -233,7 +233,7 @@ class ClientBrokerSimulationTest {
                 scheduler,
                 network,
                 new NetworkPath(scheduler, 100_000, 64 * Scenario.KIB, NetworkPath.FAST_BYTES_PER_S));
-        try (SimulationLog log = new SimulationLog(Level.WARN, line -> {})) {
+        try (SimulationLog log = new SimulationLog(Level.WARN, _ -> {})) {
             log.setHealthy(true);
             broker.start();
             Coroutine client = Coroutine.start(
@@ -263,7 +263,7 @@ class ClientBrokerSimulationTest {
             return;
         }
         try (SimulationLog log = new SimulationLog(Level.WARN, this::noteResolution)) {
-            run(seed, log, line -> {});
+            run(seed, log, _ -> {});
         }
     }
 

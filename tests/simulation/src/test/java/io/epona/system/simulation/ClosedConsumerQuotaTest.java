@@ -72,7 +72,7 @@ class ClosedConsumerQuotaTest {
             int expectedCount = 0;
             try {
                 session.commit();
-            } catch (TransactionRolledBackException e) {
+            } catch (TransactionRolledBackException _) {
                 expectedCount = CLOSED_COUNT;
             }
             try (MessageConsumer consumer = consumer(session)) {

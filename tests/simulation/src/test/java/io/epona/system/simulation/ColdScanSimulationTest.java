@@ -187,7 +187,7 @@ class ColdScanSimulationTest {
 
             whileReadsHang(() -> assertEquals(
                     COUNT,
-                    admin.move("cold", "other", "", Long.MAX_VALUE, done -> {}).count()));
+                    admin.move("cold", "other", "", Long.MAX_VALUE, _ -> {}).count()));
 
             assertReceives(OTHER, 0, COUNT);
         });
@@ -199,8 +199,7 @@ class ColdScanSimulationTest {
             fill(session.createProducer(COLD), null);
 
             whileReadsHang(() -> assertEquals(
-                    150,
-                    admin.purge("cold", "n < 150", Long.MAX_VALUE, done -> {}).count()));
+                    150, admin.purge("cold", "n < 150", Long.MAX_VALUE, _ -> {}).count()));
 
             assertReceives(COLD, 150, COUNT);
         });

@@ -51,8 +51,8 @@ final class DefinitionModel {
             return tolerating(
                     ErrorCode.NO_SUCH_SUBSCRIPTION,
                     random.nextBoolean()
-                            ? (session, admin) -> session.unsubscribe(name)
-                            : (session, admin) -> admin.durableSubscriptions().delete("", name, true));
+                            ? (session, _) -> session.unsubscribe(name)
+                            : (_, admin) -> admin.durableSubscriptions().delete("", name, true));
         }
         return subscribe(name, Scenario.oneOf(random, TOPICS));
     }
@@ -60,7 +60,7 @@ final class DefinitionModel {
     Change subscribe(String name, String topic) {
         String selector = Scenario.oneOf(random, SELECTORS);
         expected.put(name, topic + " " + selector);
-        return (session, admin) -> session.createSharedDurableConsumer(session.createTopic(topic), name, selector)
+        return (session, _) -> session.createSharedDurableConsumer(session.createTopic(topic), name, selector)
                 .close();
     }
 
@@ -68,11 +68,11 @@ final class DefinitionModel {
         if (expected.containsKey(name) && random.nextBoolean()) {
             expected.remove(name);
             boolean isForced = random.nextBoolean();
-            return tolerating(ErrorCode.NO_SUCH_DESTINATION, (session, admin) -> admin.deleteQueue(name, isForced));
+            return tolerating(ErrorCode.NO_SUCH_DESTINATION, (_, admin) -> admin.deleteQueue(name, isForced));
         }
         String value = random.nextBoolean() ? null : Integer.toString(1 + random.nextInt(9));
         expected.put(name, value == null ? "" : value);
-        return (session, admin) -> admin.setQueueProperties(name, true, Collections.singletonMap(PROPERTY, value));
+        return (_, admin) -> admin.setQueueProperties(name, true, Collections.singletonMap(PROPERTY, value));
     }
 
     private static Change tolerating(ErrorCode done, Change change) {

@@ -118,7 +118,7 @@ public final class DeliveryFixture implements AutoCloseable {
     }
 
     public SimulatedBroker broker() {
-        return brokers.get(0);
+        return brokers.getFirst();
     }
 
     public SimulatedGateways gateways() {

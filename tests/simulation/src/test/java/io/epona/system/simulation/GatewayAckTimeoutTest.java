@@ -286,7 +286,7 @@ class GatewayAckTimeoutTest {
             GatewayClient healthy = world.connect(GatewayProtocol.AMQP);
             accept(healthy, prefetch(healthy, 1).remove());
             pass(TIMEOUT_MS / 2);
-            healthy.client().disconnect(error -> {});
+            healthy.client().disconnect(_ -> {});
             pass(100);
             world.fill(QUEUE, 1);
             hang(GatewayProtocol.AMQP, 6);

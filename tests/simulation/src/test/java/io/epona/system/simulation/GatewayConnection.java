@@ -260,7 +260,7 @@ final class GatewayConnection {
         workload.beforeCall();
         workload.observer.trace("close " + exit);
         if (exit == Exit.ORDERLY) {
-            client.disconnect(error -> {
+            client.disconnect(_ -> {
                 frames.onClosed();
                 isClosed = true;
             });

@@ -112,8 +112,8 @@ final class GatewaySubscription {
             connection.endTransaction(isAccepted);
         } else if (mode == AckMode.CUMULATIVE) {
             connection.settle(
-                    unsettled.get(0).delivery(),
-                    unsettled.get(unsettled.size() - 1).delivery(),
+                    unsettled.getFirst().delivery(),
+                    unsettled.getLast().delivery(),
                     unsettled.stream().map(Received::work).toList(),
                     isAccepted);
         } else {
@@ -122,7 +122,7 @@ final class GatewaySubscription {
                     each -> connection.settle(each.delivery(), each.delivery(), List.of(each.work()), isAccepted));
         }
         if (!isTransacted) {
-            unsettled.forEach(each -> connection.client().replenish());
+            unsettled.forEach(_ -> connection.client().replenish());
         }
         unsettled.clear();
     }

@@ -50,7 +50,7 @@ class InterruptedDefinitionSimulationTest {
     @TestFactory
     Stream<DynamicTest> shouldRepairWhatAnInterruptedChangeHasLeft() {
         return SeedTests.of(Seeds.soakOr(Seeds.series(2, Integer.getInteger("epona.seedCount", SEED_COUNT))), seed -> {
-            try (SimulationLog log = new SimulationLog(Level.WARN, line -> {})) {
+            try (SimulationLog log = new SimulationLog(Level.WARN, _ -> {})) {
                 Trial trial = new Trial(seed);
                 trial.check(trial::interruptChanges);
                 assertEquals(List.of(), log.takeErrors(), "logged");
@@ -60,7 +60,7 @@ class InterruptedDefinitionSimulationTest {
 
     @Test
     void shouldRejectACreationWithAStartPositionThatTheRepairHasOvertaken() {
-        try (SimulationLog log = new SimulationLog(Level.WARN, line -> {})) {
+        try (SimulationLog log = new SimulationLog(Level.WARN, _ -> {})) {
             Trial trial = new Trial(Seeds.any());
             trial.check(trial::pauseCreations);
             assertEquals(List.of(), log.takeErrors(), "logged");
@@ -121,7 +121,7 @@ class InterruptedDefinitionSimulationTest {
             network = new SimulatedNetwork(scheduler);
             healthy = newMachine();
             victim = newMachine();
-            Observer observer = new Observer(scheduler, scenario, line -> {}, new HashSet<>());
+            Observer observer = new Observer(scheduler, scenario, _ -> {}, new HashSet<>());
             ShardSupervisors supervisors = new ShardSupervisors(new Workload(scenario, scheduler, observer), network);
             for (int shard = 0, count = 2 + random.nextInt(2); shard < count; shard++) {
                 brokers.add(new SimulatedBroker(
@@ -180,7 +180,7 @@ class InterruptedDefinitionSimulationTest {
                 }
                 victim.process().pause(CREATION_PAUSE_NS);
                 await(thread);
-                complete((session, admin) -> checkHistory(name, admin));
+                complete((_, admin) -> checkHistory(name, admin));
             }
             assertTrue(isConfirmed, () -> "creation without a pause has failed: " + rejection);
             assertTrue(hasLackedHistory, "no pause has let the supervisor copy the subscription");

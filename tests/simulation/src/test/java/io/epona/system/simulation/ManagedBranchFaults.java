@@ -192,7 +192,8 @@ final class ManagedBranchFaults {
         await(prepare);
 
         if (holders.size() == 1) {
-            assertFalse(isPrepared.get(), "a branch may commit, but a backup has it only on shard " + holders.get(0));
+            assertFalse(
+                    isPrepared.get(), "a branch may commit, but a backup has it only on shard " + holders.getFirst());
             workload.observer.count("branch excluded by a backup", "");
             if (restartsAfter > 0) {
                 workload.observer.count("branch excluded by a backup epoch", "");
@@ -286,7 +287,7 @@ final class ManagedBranchFaults {
     private <T> T call(ClientMachine machine, Task<T> task) {
         List<T> result = new ArrayList<>();
         complete(machine, () -> result.add(task.run()));
-        return result.get(0);
+        return result.getFirst();
     }
 
     private void complete(ClientMachine machine, Step step) {

@@ -141,7 +141,7 @@ class NumberWrapTest {
             worker.wire().await(() -> !errors.isEmpty());
             reply(worker);
 
-            assertNull(errors.get(0));
+            assertNull(errors.getFirst());
             assertEquals(0, world.admin().queue(QUEUE).messages());
             assertEquals(3, world.admin().queue("replies").messages());
         });
@@ -151,7 +151,7 @@ class NumberWrapTest {
         List<String> errors = new ArrayList<>();
         worker.client().send(new ProtocolClient.Message("/queue/replies", true, Map.of(), new byte[1]), errors::add);
         worker.wire().await(() -> !errors.isEmpty());
-        assertNull(errors.get(0));
+        assertNull(errors.getFirst());
     }
 
     @Test

@@ -62,7 +62,7 @@ final class Observer {
 
     /** Ignores what the threads do while they are aborted. */
     void stopTracing() {
-        trace = line -> {};
+        trace = _ -> {};
         occurred = new HashSet<>();
     }
 

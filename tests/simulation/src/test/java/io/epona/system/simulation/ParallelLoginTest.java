@@ -88,7 +88,7 @@ class ParallelLoginTest {
         world.run(() -> {
             world.broker().changeUsers(Accounts.ANONYMOUS.users(false));
             pass(100);
-            assertTrue(connect(1, Login.PASSWORD).outcomes().get(0).startsWith("EPONA-6001"));
+            assertTrue(connect(1, Login.PASSWORD).outcomes().getFirst().startsWith("EPONA-6001"));
             addUsers();
             pass(6_000);
 

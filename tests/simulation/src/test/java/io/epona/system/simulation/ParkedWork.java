@@ -55,7 +55,7 @@ final class ParkedWork {
             count = 1 + workload.random.nextInt(40);
             send(connection, CENTURY_MS);
             for (int i = 0; i < count; i++) {
-                sent.computeIfAbsent(groupOf(i), group -> new ArrayList<>()).add(Integer.toString(i));
+                sent.computeIfAbsent(groupOf(i), _ -> new ArrayList<>()).add(Integer.toString(i));
             }
             EponaAdmin admin = admin();
             admin.createSchedule(new Schedule(QUEUE, "* * * * *", ZoneOffset.UTC, DESTINATION, "", Map.of()));
@@ -99,10 +99,10 @@ final class ParkedWork {
         admin.deleteSchedule(QUEUE);
         // The other queue is on shard 0, wherever the moves have left this one.
         admin.createQueue(ASIDE);
-        admin.move(QUEUE, ASIDE, "", EponaAdmin.NO_LIMIT, done -> {});
-        admin.move(ASIDE, QUEUE, "", EponaAdmin.NO_LIMIT, done -> {});
+        admin.move(QUEUE, ASIDE, "", EponaAdmin.NO_LIMIT, _ -> {});
+        admin.move(ASIDE, QUEUE, "", EponaAdmin.NO_LIMIT, _ -> {});
         assertEquals(count, admin.queue(QUEUE).delayed(), "delayed messages");
-        admin.delayed(QUEUE).reschedule("", Instant.EPOCH, EponaAdmin.NO_LIMIT, done -> {});
+        admin.delayed(QUEUE).reschedule("", Instant.EPOCH, EponaAdmin.NO_LIMIT, _ -> {});
         admin.close();
         Session session = connection.createSession(Session.SESSION_TRANSACTED);
         MessageConsumer consumer = session.createConsumer(session.createQueue(QUEUE));
@@ -115,7 +115,7 @@ final class ParkedWork {
                 dueTimesMs.add(next.getLongProperty("JMS_Epona_DueTime"));
             } else {
                 String key = Objects.toString(next.getStringProperty("JMSXGroupID"), "");
-                received.computeIfAbsent(key, group -> new ArrayList<>()).add(next.getBody(String.class));
+                received.computeIfAbsent(key, _ -> new ArrayList<>()).add(next.getBody(String.class));
             }
         }
         session.commit();

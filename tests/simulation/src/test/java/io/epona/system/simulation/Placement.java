@@ -58,7 +58,7 @@ final class Placement {
 
     /** @param holders the shards that have the destination, until a move has ended */
     void set(Target target, List<Integer> holders) {
-        target.sources().forEach(source -> shards.put(source, holders.size() == 1 ? holders.get(0) : NO_SHARD));
+        target.sources().forEach(source -> shards.put(source, holders.size() == 1 ? holders.getFirst() : NO_SHARD));
     }
 
     /** Returns {@link #NO_SHARD} if it is partitioned, or may become so. */
@@ -67,6 +67,6 @@ final class Placement {
     }
 
     int shardOf(Target target) {
-        return shardOf(target.sources().get(0));
+        return shardOf(target.sources().getFirst());
     }
 }

@@ -119,7 +119,7 @@ class ReadAheadTest {
         long length = bytesReadBy(COUNT, LENGTH, () -> {
             EponaAdmin admin = SimulatedAdmins.connect(URI, Credentials.ANONYMOUS, platform);
             admin.createQueue("other");
-            admin.move("cold", "other", "", 1, done -> {});
+            admin.move("cold", "other", "", 1, _ -> {});
             assertEquals(1, admin.queue("other").messages());
         });
 

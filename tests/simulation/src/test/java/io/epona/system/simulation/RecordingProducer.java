@@ -64,7 +64,7 @@ final class RecordingProducer {
     /** Sends in a transaction, whose commit decides the outcome; returns false if the call has thrown. */
     boolean send(SendStyle style, boolean isForged, Work transaction) {
         try {
-            call(transaction, style, isForged, failure -> {});
+            call(transaction, style, isForged, _ -> {});
             return true;
         } catch (JMSException e) {
             workload.observer.onException("transacted send", transaction, e, false);

@@ -227,7 +227,7 @@ final class RecordingSession {
             history.onCommit(settled);
             settle("commit", settled, session::commit, MAX_COMMIT_ATTEMPTS);
         } else if (!received.isEmpty()) {
-            settle("acknowledge", settled, received.get(0).message()::acknowledge, 1);
+            settle("acknowledge", settled, received.getFirst().message()::acknowledge, 1);
         }
         return hasSucceeded(settled) || settled.isEmpty();
     }

@@ -67,7 +67,7 @@ class RestoredShardSimulationTest {
     private static final class Trial {
         private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(10);
         private static final int MESSAGE_COUNT = 24;
-        private static final String TOPIC = DefinitionModel.TOPICS.get(0);
+        private static final String TOPIC = DefinitionModel.TOPICS.getFirst();
         private static final String WITNESS = "subscriptionAfterTheBackup";
         private static final String LOCAL = "local";
         private static final String SCHEDULED = "scheduled";
@@ -95,7 +95,7 @@ class RestoredShardSimulationTest {
                     scheduler,
                     network,
                     new NetworkPath(scheduler, 300_000, 64 * Scenario.KIB, NetworkPath.FAST_BYTES_PER_S));
-            Observer observer = new Observer(scheduler, scenario, line -> {}, new HashSet<>());
+            Observer observer = new Observer(scheduler, scenario, _ -> {}, new HashSet<>());
             supervisors = new ShardSupervisors(new Workload(scenario, scheduler, observer), network);
             model = new DefinitionModel(random);
             for (int shard = 0, count = 2 + random.nextInt(2); shard < count; shard++) {
@@ -126,8 +126,7 @@ class RestoredShardSimulationTest {
                     change(random.nextInt(12));
                     move(random.nextInt(3));
                     repeat(model.subscribe(WITNESS, TOPIC));
-                    repeat((session, admin) -> session.createSharedDurableConsumer(
-                                    session.createTopic(LOCAL), SCHEDULED)
+                    repeat((session, _) -> session.createSharedDurableConsumer(session.createTopic(LOCAL), SCHEDULED)
                             .close());
                     turnOverJournals();
                 }));
@@ -144,7 +143,7 @@ class RestoredShardSimulationTest {
         }
 
         private void setUp() throws JMSException {
-            repeat((session, admin) -> {
+            repeat((_, admin) -> {
                 for (int shard = 1; shard < brokers.size(); shard++) {
                     admin.shards().add(scenario.address(shard), MoveOptions.DEFAULT);
                 }
@@ -153,7 +152,7 @@ class RestoredShardSimulationTest {
             hasShards = true;
             move(1 + random.nextInt(2));
             change(random.nextInt(12));
-            repeat((session, admin) ->
+            repeat((_, admin) ->
                     admin.createSchedule(new Schedule(SCHEDULED, "* * * * *", ZoneOffset.UTC, "topic://" + LOCAL, "")));
             // No other shard knows this one, which must not pass for a deleted one.
             Connection local = connect(restored, "&shardRouting=0");
@@ -177,7 +176,7 @@ class RestoredShardSimulationTest {
                         .boxed()
                         .toList();
                 String topic = "topic://" + Scenario.oneOf(random, DefinitionModel.TOPICS);
-                repeat((session, admin) -> admin.shards().move(topic, targets, false, MoveOptions.DEFAULT));
+                repeat((_, admin) -> admin.shards().move(topic, targets, false, MoveOptions.DEFAULT));
             }
         }
 
@@ -204,7 +203,7 @@ class RestoredShardSimulationTest {
             for (int left = random.nextInt(2) + (supervisors.isEnabled() ? 0 : 1); left > 0; left--) {
                 threads.add(start("operator", () -> {
                     Coroutine.delay(random.nextLong(VirtualScheduler.ms(random.nextBoolean() ? 10 : 2_000)));
-                    repeat((session, admin) -> admin.shards().resume(MoveOptions.DEFAULT));
+                    repeat((_, admin) -> admin.shards().resume(MoveOptions.DEFAULT));
                 }));
             }
             for (int left = random.nextInt(3); left > 0; left--) {
@@ -220,7 +219,7 @@ class RestoredShardSimulationTest {
         /** Each attempt has a message of its own, since a failed one may have been stored. */
         private void publish() {
             int[] next = {0};
-            repeat((session, admin) -> {
+            repeat((session, _) -> {
                 while (confirmed.size() < MESSAGE_COUNT) {
                     int number = next[0]++;
                     Message message = session.createMessage();

@@ -152,7 +152,7 @@ record Scenario(
 
     private static <E extends Enum<E>> Set<E> subset(Class<E> type, Random random, int oneIn) {
         Set<E> chosen = EnumSet.allOf(type);
-        chosen.removeIf(each -> random.nextInt(oneIn) != 0);
+        chosen.removeIf(_ -> random.nextInt(oneIn) != 0);
         return chosen;
     }
 

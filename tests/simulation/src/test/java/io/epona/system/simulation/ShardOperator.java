@@ -151,8 +151,8 @@ final class ShardOperator {
             shards.move(queue, target, false, options());
             workload.placement.set(Target.JOBS, target);
             List<Map<String, Object>> rows = new ArrayList<>();
-            shards.forEachRow(target.get(0), ReportType.HISTORY_START.name(), queue, rows::add);
-            if (ReportType.HISTORY_START.read(rows.get(0)).completeFromMs() == 0) {
+            shards.forEachRow(target.getFirst(), ReportType.HISTORY_START.name(), queue, rows::add);
+            if (ReportType.HISTORY_START.read(rows.getFirst()).completeFromMs() == 0) {
                 workload.observer.fail("history counts as complete after a move: destination=" + queue, null);
             }
         });
@@ -165,7 +165,7 @@ final class ShardOperator {
 
     void connectBystanders() {
         if (scenario.has(Feature.SHARD_MOVES)) {
-            operate("connect bystanders", shards -> bystanders.connect());
+            operate("connect bystanders", _ -> bystanders.connect());
         }
     }
 
@@ -232,7 +232,7 @@ final class ShardOperator {
         repeat(outcome, shards -> {
             try {
                 command.run(shards, dying);
-            } catch (CancellationException e) {
+            } catch (CancellationException _) {
                 workload.observer.count("command died", phase);
             }
         });
@@ -311,7 +311,7 @@ final class ShardOperator {
         repeat("cancel ended", shards -> {
             try {
                 List<Integer> after = shards.cancel(options()).shards();
-                if (!after.equals(before.get(0))) {
+                if (!after.equals(before.getFirst())) {
                     workload.observer.fail("cancel has left other shards: before=" + before + " after=" + after, null);
                 }
                 workload.observer.count("move cancelled", "");
@@ -364,7 +364,7 @@ final class ShardOperator {
                         EponaUri.parse(uri), scenario.accounts().credentials(Login.BACKUP)),
                 new SharedClientResources(machine.newPlatform()),
                 ShardListener.NONE,
-                failure -> {});
+                _ -> {});
     }
 
     /** A short timeout interrupts the change while it waits. */
@@ -418,7 +418,7 @@ final class ShardOperator {
         if (changes != null && !workload.scheduler.runUntil(changes::isOver, TIMEOUT_NS)) {
             throw changes.stuck("change of the shards does not end after the faults have: last=" + lastProgress);
         } else if (changes != null) {
-            operate("check bystanders", shards -> bystanders.check());
+            operate("check bystanders", _ -> bystanders.check());
         }
         operate(
                 "await resolution",

@@ -98,7 +98,7 @@ class SimulatedDeliveryRateTest {
             send(300, false);
             List<Long> times = new ArrayList<>();
             for (int i = 0; i < consumerCount; i++) {
-                open("").setMessageListener(message -> times.add(scheduler.nowNs()));
+                open("").setMessageListener(_ -> times.add(scheduler.nowNs()));
             }
             Coroutine.await(() -> times.size() == 300);
 
@@ -127,7 +127,7 @@ class SimulatedDeliveryRateTest {
                                 "&prefetchMessages=" + List.of(0, 1, 1_000).get(i))
                         .createSession();
                 session.createConsumer(session.createQueue(QUEUE), hasSelectors ? "color = " + color : null)
-                        .setMessageListener(message -> counts[color]++);
+                        .setMessageListener(_ -> counts[color]++);
             }
             pause(15_000);
 
@@ -163,8 +163,8 @@ class SimulatedDeliveryRateTest {
         run(() -> {
             setRate(10);
             int[] counts = new int[2];
-            open("").setMessageListener(message -> counts[0]++);
-            open("&consumerPriority=5").setMessageListener(message -> counts[1]++);
+            open("").setMessageListener(_ -> counts[0]++);
+            open("&consumerPriority=5").setMessageListener(_ -> counts[1]++);
             send(100, false);
             pause(5_000);
 
@@ -186,7 +186,7 @@ class SimulatedDeliveryRateTest {
             Queue<ProtocolClient.Delivery> deliveries = wire.newDeliveryQueue();
             client.subscribe("/queue/" + QUEUE, null, ProtocolClient.AckMode.INDIVIDUAL, 100);
             int[] count = new int[1];
-            open("").setMessageListener(message -> count[0]++);
+            open("").setMessageListener(_ -> count[0]++);
 
             wire.await(() -> false, VirtualScheduler.ms(10_000));
 
@@ -201,7 +201,7 @@ class SimulatedDeliveryRateTest {
             setRate(0.001);
             send(1_000, false);
             int[] count = new int[1];
-            open("").setMessageListener(message -> count[0]++);
+            open("").setMessageListener(_ -> count[0]++);
             pause(2_000);
             assertEquals(1, count[0]);
 
@@ -374,7 +374,7 @@ class SimulatedDeliveryRateTest {
             for (int i = 0; i < counts.length; i++) {
                 int own = i;
                 Session session = connect("").createSession();
-                session.createConsumer(session.createTopic("prices")).setMessageListener(message -> counts[own]++);
+                session.createConsumer(session.createTopic("prices")).setMessageListener(_ -> counts[own]++);
             }
             Session session = connect("").createSession();
             MessageProducer publisher = session.createProducer(session.createTopic("prices"));
@@ -405,7 +405,7 @@ class SimulatedDeliveryRateTest {
 
             assertEquals(100, Collections.list(browsed).size());
             admin.createQueue("other");
-            admin.move(QUEUE, "other", "", EponaAdmin.NO_LIMIT, count -> {});
+            admin.move(QUEUE, "other", "", EponaAdmin.NO_LIMIT, _ -> {});
             assertEquals(100, admin.queue("other").messages());
         });
     }
@@ -450,7 +450,7 @@ class SimulatedDeliveryRateTest {
     void shouldNotWakeTheBrokerWhileItWaitsForTheRate() {
         run(() -> {
             setRate(0.001);
-            open("").setMessageListener(message -> {});
+            open("").setMessageListener(_ -> {});
             long idleCount = eventsInAMinute();
             send(10, false);
 
@@ -490,7 +490,7 @@ class SimulatedDeliveryRateTest {
     private boolean isThrottled(String destination) throws JMSException {
         List<Object> values = new ArrayList<>();
         admin.forEachRow("destinations", destination, row -> values.add(row.get("throttled")));
-        return (Boolean) values.get(0);
+        return (Boolean) values.getFirst();
     }
 
     private SimulatedClientPlatform platform() {

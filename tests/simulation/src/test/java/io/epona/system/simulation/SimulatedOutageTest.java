@@ -74,7 +74,7 @@ class SimulatedOutageTest {
             startForwarder("?prefetchMessages=" + prefetch, isCommitSent);
 
             assertAllForwarded();
-            assertEquals(code, errors.get(0));
+            assertEquals(code, errors.getFirst());
         });
     }
 
@@ -88,7 +88,7 @@ class SimulatedOutageTest {
             connection.stop();
 
             assertFalse(EponaJms.isConnected(connection));
-            assertEquals(code, errors.get(0));
+            assertEquals(code, errors.getFirst());
             connection.start();
             // Calls wait for the reconnect again.
             connection.createSession();

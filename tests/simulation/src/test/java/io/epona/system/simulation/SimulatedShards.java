@@ -61,12 +61,12 @@ public final class SimulatedShards implements AutoCloseable {
 
     /** Returns shards without supervisors that keep as much of a transaction in memory as a real broker does. */
     public static SimulatedShards withDefaultLimits() {
-        return new SimulatedShards(false, Set.of(Feature.SHARDS, Feature.NO_LOGINS), drawn -> Limits.defaults());
+        return new SimulatedShards(false, Set.of(Feature.SHARDS, Feature.NO_LOGINS), _ -> Limits.defaults());
     }
 
     private SimulatedShards(boolean hasSupervisors, Set<Feature> features, UnaryOperator<Limits> limits) {
         scenario = new Scenario(features, Set.of(), Durability.FSYNC, 1_000, 500, 120_000);
-        Observer observer = new Observer(scheduler, scenario, line -> {}, new HashSet<>());
+        Observer observer = new Observer(scheduler, scenario, _ -> {}, new HashSet<>());
         ShardSupervisors supervisors = new ShardSupervisors(new Workload(scenario, scheduler, observer), network);
         for (int shard = 0; shard < COUNT; shard++) {
             brokers.add(new SimulatedBroker(
@@ -98,7 +98,7 @@ public final class SimulatedShards implements AutoCloseable {
         network.setSilent(Scenario.port(shard), true);
         SimulatedSocket newest = network.socketsOf(machine.process()).stream()
                 .filter(broker(shard)::serves)
-                .reduce((older, newer) -> newer)
+                .reduce((_, newer) -> newer)
                 .orElseThrow();
         newest.toBroker().reset(0);
         newest.toClient().reset(0);
@@ -151,7 +151,7 @@ public final class SimulatedShards implements AutoCloseable {
         BrokerUriAndCredentials target = new BrokerUriAndCredentials(
                 EponaUri.parse(scenario.uri(0, "")), scenario.accounts().credentials(Login.APPLICATION));
         ShardedConnection link =
-                new ShardedConnection(target, new SharedClientResources(machine.newPlatform()), failure -> {});
+                new ShardedConnection(target, new SharedClientResources(machine.newPlatform()), _ -> {});
         link.handshake("");
         link.openSession(false).branches().complete(BranchVerb.DEAD_LETTER, xid);
     }

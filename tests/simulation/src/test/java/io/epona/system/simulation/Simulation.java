@@ -242,7 +242,7 @@ final class Simulation implements AutoCloseable {
         }
         for (Source source : scenario.consumedSources()) {
             ClientMachine machine =
-                    scenario.has(Feature.SLOW_MACHINE) ? machines.get(0) : Scenario.oneOf(random, machines);
+                    scenario.has(Feature.SLOW_MACHINE) ? machines.getFirst() : Scenario.oneOf(random, machines);
             if (!gateways.mayTakeOver(source, machine)) {
                 workers.add(new ConsumerWorker(workload, source));
             }
@@ -252,7 +252,7 @@ final class Simulation implements AutoCloseable {
             List<Worker> group = workers.subList(0, Math.min(workers.size(), 1 + random.nextInt(3)));
             boolean isSlow = scenario.has(Feature.SLOW_MACHINE) && !producers.containsAll(group);
             start(
-                    isSlow ? machines.get(0) : Scenario.oneOf(random, machines),
+                    isSlow ? machines.getFirst() : Scenario.oneOf(random, machines),
                     scenario.drawOptions(random),
                     List.copyOf(group));
             group.clear();

@@ -39,10 +39,10 @@ enum Target {
 
     /** For STOMP and AMQP. */
     String address() {
-        return topic == null ? sources.get(0).address() : "/topic/" + topic;
+        return topic == null ? sources.getFirst().address() : "/topic/" + topic;
     }
 
     Destination in(Session session) throws JMSException {
-        return topic == null ? session.createQueue(sources.get(0).label()) : session.createTopic(topic);
+        return topic == null ? session.createQueue(sources.getFirst().label()) : session.createTopic(topic);
     }
 }

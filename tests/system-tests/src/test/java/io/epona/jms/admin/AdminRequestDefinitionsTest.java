@@ -192,7 +192,7 @@ class AdminRequestDefinitionsTest extends JmsTest {
     @Test
     void shouldRespondToEveryRequestAndToItsRepetition() throws Exception {
         ResumableConnection link = ResumableConnection.connect(
-                new BrokerUriAndCredentials(EponaUri.parse(uri()), Credentials.of(null, null)), failure -> {});
+                new BrokerUriAndCredentials(EponaUri.parse(uri()), Credentials.of(null, null)), _ -> {});
         try (Connection other = connect("other")) {
             link.handshake("");
             AdminRequestSender sender = link.openSession(false).administration();

@@ -152,13 +152,13 @@ final class ClientFaults {
             ScrapedBroker broker, String used, String budget, int stepsPerScrape, Runnable step) {
         double wanted = 0.85 * broker.metric(budget);
         while (!(broker.metric(used) > wanted)) {
-            IntStream.range(0, stepsPerScrape).forEach(i -> step.run());
+            IntStream.range(0, stepsPerScrape).forEach(_ -> step.run());
         }
     }
 
     /** The broker reserves the announced length of a frame, whose rest never arrives. */
     static void stallLargeFrame(MonitoredDeployment deployment) throws IOException {
-        sendAltered(deployment, (frame, bodyOffset) -> frame.putInt(0, 15 << 20));
+        sendAltered(deployment, (frame, _) -> frame.putInt(0, 15 << 20));
     }
 
     static void damageFrame(MonitoredDeployment deployment) throws IOException {
@@ -171,7 +171,7 @@ final class ClientFaults {
         FrameProxy proxy = deployment.onRepair(new FrameProxy(deployment.serving().port));
         JMSContext context = deployment.onRepair(
                 new EponaConnectionFactory(proxy.uri() + "?shardRouting=0&heartbeatMs=60000").createContext());
-        proxy.rule((isToBroker, template, frame) -> {
+        proxy.rule((_, _, frame) -> {
             int offset = new String(frame.array(), StandardCharsets.ISO_8859_1).indexOf(body);
             if (offset >= 0) {
                 change.accept(frame, offset);

@@ -169,7 +169,7 @@ final class HostFaults {
         DiskDamage.BODY.apply(deployment.serving().file("data"), body);
         // The consumer stays open, since a busy broker may take long to read the message.
         JMSContext reader = deployment.connect("app", JMSContext.AUTO_ACKNOWLEDGE);
-        reader.createConsumer(reader.createQueue(queue)).setMessageListener(message -> {});
+        reader.createConsumer(reader.createQueue(queue)).setMessageListener(_ -> {});
     }
 
     static void damageOnlyCopy(MonitoredDeployment deployment) throws Exception {

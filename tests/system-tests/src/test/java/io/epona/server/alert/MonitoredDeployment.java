@@ -57,7 +57,7 @@ final class MonitoredDeployment {
             case CLUSTER -> configureCluster(brokers);
             case SHARDS ->
                 brokers.forEach(shard -> configureLogin(shard, "shards").set("shardRequired", true));
-            case SITES, STANDBY_CLUSTER -> configureSites(brokers.get(0), brokers.subList(1, brokers.size()));
+            case SITES, STANDBY_CLUSTER -> configureSites(brokers.getFirst(), brokers.subList(1, brokers.size()));
             default -> {}
         }
         restart();
@@ -88,8 +88,8 @@ final class MonitoredDeployment {
         if (standby.size() > 1) {
             // A standby must bootstrap as a single broker before it can grow into a cluster.
             primary.restart();
-            standby.get(0).restart();
-            awaitAbove(standby.get(0), "epona_site_role{role=\"standby\"", 0);
+            standby.getFirst().restart();
+            awaitAbove(standby.getFirst(), "epona_site_role{role=\"standby\"", 0);
             configureCluster(standby);
         }
     }

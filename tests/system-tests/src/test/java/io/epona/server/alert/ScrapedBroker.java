@@ -151,7 +151,7 @@ final class ScrapedBroker {
             try (InputStream in = http.getInputStream()) {
                 return new String(in.readAllBytes(), StandardCharsets.UTF_8);
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             return "";
         }
     }

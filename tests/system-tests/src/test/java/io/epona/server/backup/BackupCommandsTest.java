@@ -235,7 +235,9 @@ class BackupCommandsTest {
         for (CliResult run : List.of(
                 run("backup", "--verify", backup, "--json"), run("restore", backup, "--data", restored, "--json"))) {
             assertEquals(CliExitCode.FAILED, run.exitCode());
-            assertTrue(run.out().get(0).startsWith("{\"error\":\"backup is damaged, a file is missing"), run::toString);
+            assertTrue(
+                    run.out().getFirst().startsWith("{\"error\":\"backup is damaged, a file is missing"),
+                    run::toString);
         }
     }
 
@@ -510,6 +512,6 @@ class BackupCommandsTest {
     private static void fail(String error, Object... arguments) {
         CliResult run = run(arguments);
         assertEquals(CliExitCode.FAILED, run.exitCode(), run::toString);
-        assertTrue(run.err().get(run.err().size() - 1).contains(error), run::toString);
+        assertTrue(run.err().getLast().contains(error), run::toString);
     }
 }

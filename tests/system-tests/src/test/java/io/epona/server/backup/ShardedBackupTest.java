@@ -198,7 +198,7 @@ class ShardedBackupTest {
             both.createProducer().send(both.createQueue("debits"), "m").send(both.createQueue("credits"), "m");
             resource.end(xid, XAResource.TMSUCCESS);
             // Only shard 0 gets the prepare.
-            proxy.rule((isToBroker, template, frame) -> {
+            proxy.rule((_, template, frame) -> {
                 if (template == CompleteBranchDecoder.TEMPLATE_ID) {
                     frame.putShort(Protocol.LENGTH_PREFIX + Short.BYTES, (short) HeartbeatDecoder.TEMPLATE_ID);
                 }

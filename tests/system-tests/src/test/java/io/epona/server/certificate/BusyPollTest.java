@@ -99,7 +99,7 @@ class BusyPollTest {
                 .filter(thread -> thread.getName().matches("epona-" + side + "-\\d+-\\d+"))
                 .toList();
         assertEquals(1, loops.size(), loops::toString);
-        return loops.get(0);
+        return loops.getFirst();
     }
 
     private static void awaitPolling(Thread loop) {

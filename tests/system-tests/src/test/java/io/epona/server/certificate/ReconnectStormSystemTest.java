@@ -65,7 +65,7 @@ class ReconnectStormSystemTest {
         try (EponaRuntime runtime = new EponaRuntime()) {
             broker.awaitReady();
             EponaConnectionFactory factory = new EponaConnectionFactory(uri).with(runtime);
-            List<JMSContext> contexts = inParallel(i -> connect(factory));
+            List<JMSContext> contexts = inParallel(_ -> connect(factory));
 
             broker.close();
             broker = startBroker(config);
@@ -73,7 +73,7 @@ class ReconnectStormSystemTest {
 
             inParallel(
                     i -> contexts.get(i).createProducer().send(contexts.get(i).createQueue("returned"), i));
-            assertEquals(COUNT, receiveAll(contexts.get(0)).size());
+            assertEquals(COUNT, receiveAll(contexts.getFirst()).size());
             assertEquals(List.of(), failures);
             assertEquals(
                     List.of(),

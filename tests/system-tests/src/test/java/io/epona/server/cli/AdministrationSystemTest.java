@@ -129,7 +129,7 @@ class AdministrationSystemTest {
         assertEquals(
                 CliExitCode.OK, execute("destinations", "set", "queue://orders", "maxMessages=9", "atLimit=refuse"));
 
-        String stats = output("destinations", "stats", "queue://orders").get(0);
+        String stats = output("destinations", "stats", "queue://orders").getFirst();
 
         assertTrue(stats.contains(" maxMessages=9 atLimit=refuse"), stats);
     }
@@ -149,8 +149,8 @@ class AdministrationSystemTest {
     void shouldShowRemoveAndMoveMessages() throws Exception {
         List<String> browsed = output("messages", "browse", "queue://orders", "--json", "--selector", "index > 2");
         assertEquals(2, browsed.size());
-        assertTrue(browsed.get(0).contains("\"properties\":{\"index\":3"), browsed.get(0));
-        assertTrue(browsed.get(0).endsWith("\"body\":\"text 3\"}"), browsed.get(0));
+        assertTrue(browsed.getFirst().contains("\"properties\":{\"index\":3"), browsed.getFirst());
+        assertTrue(browsed.getFirst().endsWith("\"body\":\"text 3\"}"), browsed.getFirst());
 
         assertEquals(List.of("purged=2 leftInFlight=0"), output("messages", "purge", "queue://orders", "--limit", "2"));
         assertEquals(CliExitCode.FAILED, execute("messages", "move", "queue://orders", "queue://kept"), "no target");

@@ -170,10 +170,10 @@ class CheckedTransactionSystemTest {
             assertThrows(JMSException.class, first::commit);
             assertThrows(
                     IllegalStateException.class,
-                    () -> transactions.prepare("c", session -> {
+                    () -> transactions.prepare("c", _ -> {
                         throw new IllegalStateException("nothing is sent");
                     }));
-            transactions.prepare("d", session -> {}).commit();
+            transactions.prepare("d", _ -> {}).commit();
         }
     }
 
@@ -182,7 +182,7 @@ class CheckedTransactionSystemTest {
     void shouldRetryUntilTheOutcomeIsKnown() throws Exception {
         AtomicInteger calls = new AtomicInteger();
         setPause();
-        try (CheckedTransactions transactions = CheckedTransactions.open(settings(), id -> {
+        try (CheckedTransactions transactions = CheckedTransactions.open(settings(), _ -> {
             if (calls.incrementAndGet() == 2) {
                 throw new IllegalStateException("database is away");
             }
@@ -198,7 +198,7 @@ class CheckedTransactionSystemTest {
     void shouldDeadLetterACheckThatStaysUnknown() throws Exception {
         setPause();
         try (CheckedTransactions transactions =
-                CheckedTransactions.open(settings().givingUpAfter(2, true), id -> Outcome.UNKNOWN)) {
+                CheckedTransactions.open(settings().givingUpAfter(2, true), _ -> Outcome.UNKNOWN)) {
             send(transactions, "a");
             try (JMSContext context = new EponaConnectionFactory(broker.uri()).createContext();
                     JMSConsumer consumer = context.createConsumer(context.createQueue("DLQ.orders"))) {

@@ -34,7 +34,7 @@ public final class CliProcess implements AutoCloseable {
         try (Stream<String> lines = Files.lines(Path.of("/proc/self/status"))) {
             return lines.filter(line -> line.startsWith("SigIgn:"))
                     .anyMatch(line -> (Long.parseUnsignedLong(line.split("\\s+")[1], 16) & SIGHUP_AND_SIGINT) != 0);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

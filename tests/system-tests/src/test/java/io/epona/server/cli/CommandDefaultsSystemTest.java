@@ -29,7 +29,7 @@ class CommandDefaultsSystemTest {
             assertEquals(CliExitCode.OK, sent.exitCode(), sent::toString);
             assertEquals(CliExitCode.OK, imported.exitCode(), imported::toString);
             CliResult received = CliResult.run("", "receive", "queue://orders", "--count", "1", "--url", broker.uri());
-            assertEquals("an order", received.out().get(0));
+            assertEquals("an order", received.out().getFirst());
         }
     }
 

@@ -61,8 +61,8 @@ class DoctorSystemTest {
         CliResult afterwards = CliResult.run("", "doctor", "--data", data.toString(), "--json");
 
         JsonCheck.assertObjects(1, afterwards.out());
-        assertFalse(afterwards.out().get(0).contains("brokerPid"), afterwards.out()::toString);
-        assertTrue(afterwards.out().get(0).contains("\"syncNs\":"), afterwards.out()::toString);
+        assertFalse(afterwards.out().getFirst().contains("brokerPid"), afterwards.out()::toString);
+        assertTrue(afterwards.out().getFirst().contains("\"syncNs\":"), afterwards.out()::toString);
         assertEquals(before, state(data));
     }
 

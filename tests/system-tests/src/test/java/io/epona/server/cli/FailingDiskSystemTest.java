@@ -105,7 +105,7 @@ class FailingDiskSystemTest {
                     try {
                         send(context);
                         return true;
-                    } catch (ResourceAllocationRuntimeException e) {
+                    } catch (ResourceAllocationRuntimeException _) {
                         return false;
                     }
                 },
@@ -126,7 +126,7 @@ class FailingDiskSystemTest {
             for (int i = 0; i < count; i++) {
                 Message message = consumer.receive(TIMEOUT_MS);
                 assertNotNull(message, "received=" + i);
-                assertEquals(confirmed.remove(0), message.getBody(String.class));
+                assertEquals(confirmed.removeFirst(), message.getBody(String.class));
             }
             context.commit();
         }
@@ -249,7 +249,7 @@ class FailingDiskSystemTest {
                 sendUntilRefused(context, 200);
             }
             assertEquals(CliExitCode.FAILED, broker.exitCode());
-            String last = broker.err().get(broker.err().size() - 1);
+            String last = broker.err().getLast();
             assertTrue(last.startsWith("epona: broker failed and has stopped: "), last);
         }
         try (CliProcess broker = start()) {

@@ -89,11 +89,12 @@ class FileModesTest {
         CliResult json = CliResult.run("", "doctor", "--quick", "--json", "--data", data.toString());
         chmod(data, "rwxr-x---");
 
-        assertTrue(
-                open.err().get(0).startsWith("warning: data is world-readable: directory=" + data + "; chmod o-rwx "));
+        assertTrue(open.err()
+                .getFirst()
+                .startsWith("warning: data is world-readable: directory=" + data + "; chmod o-rwx "));
         assertFalse(open.out().toString().contains("world-readable"));
         assertEquals(open.out().stream().noneMatch(line -> line.startsWith("! ")), open.exitCode() == 0);
-        assertTrue(json.out().get(0).contains("\"warnings\":[{\"subject\":\"data\""), json.out()::toString);
+        assertTrue(json.out().getFirst().contains("\"warnings\":[{\"subject\":\"data\""), json.out()::toString);
         assertEquals(List.of(), doctor(data).err());
     }
 
@@ -113,6 +114,6 @@ class FileModesTest {
         Path data = chmod(Files.createDirectory(directory.resolve("my data")), "rwx------");
         Path link = Files.createSymbolicLink(data.resolve("journal"), openJournal());
 
-        assertTrue(doctor(data).err().get(0).endsWith("chmod o-rwx '" + link + "'"));
+        assertTrue(doctor(data).err().getFirst().endsWith("chmod o-rwx '" + link + "'"));
     }
 }

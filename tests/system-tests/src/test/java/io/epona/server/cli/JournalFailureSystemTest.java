@@ -42,6 +42,6 @@ class JournalFailureSystemTest {
     }
 
     private static String last(List<String> lines) {
-        return lines.get(lines.size() - 1);
+        return lines.getLast();
     }
 }

@@ -117,7 +117,7 @@ public final class JournalFiles {
         JournalConfig config = JournalConfig.builder(Files.createDirectories(copy.journal()))
                 .segmentLength(SMALL_SEGMENT)
                 .build();
-        try (SegmentJournal journal = SegmentJournal.open(config, view -> {}, new NoListener())) {
+        try (SegmentJournal journal = SegmentJournal.open(config, _ -> {}, new NoListener())) {
             ReadOnlyJournalInspector.open(journal()).read(new Appender(journal));
         }
         return copy;
@@ -169,7 +169,7 @@ public final class JournalFiles {
     /** File offset of the first record of a type. */
     public int offsetOfRecord(String type) throws Exception {
         CliResult dump = CliResult.run("", "journal", "dump", directory.toString(), "--json", "--type", type);
-        Matcher matcher = OFFSET.matcher(dump.out().get(0));
+        Matcher matcher = OFFSET.matcher(dump.out().getFirst());
         assertTrue(matcher.find());
         return Integer.parseInt(matcher.group(1));
     }

@@ -116,7 +116,7 @@ class JournalSystemTest {
 
         assertEquals(CliExitCode.OK, verify.exitCode(), () -> text(verify.out()) + text(verify.err()));
         assertEquals(1, verify.out().size());
-        assertTrue(verify.out().get(0).startsWith("OK: segments=1 records="), verify.out()::toString);
+        assertTrue(verify.out().getFirst().startsWith("OK: segments=1 records="), verify.out()::toString);
         assertEquals(List.of(), verify.err());
         assertArrayEquals(before, Files.readAllBytes(segment()));
         assertEquals(files, list());
@@ -136,7 +136,7 @@ class JournalSystemTest {
         CliResult verify = journal("verify");
 
         assertEquals(CliExitCode.FAILED, verify.exitCode());
-        assertTrue(DAMAGE.matcher(verify.out().get(0)).matches(), verify.out()::toString);
+        assertTrue(DAMAGE.matcher(verify.out().getFirst()).matches(), verify.out()::toString);
         assertContains(verify, "\n  neighbouring messages: lastBefore=N firstBehind=N\n");
         assertContains(verify, "type=MessageAdded messages=N queues=orders");
         assertContains(verify, "DAMAGED: places=1 ");

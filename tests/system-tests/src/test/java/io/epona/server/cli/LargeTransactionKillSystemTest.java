@@ -175,7 +175,7 @@ class LargeTransactionKillSystemTest {
             session.commit();
             committed.incrementAndGet();
             return true;
-        } catch (TransactionRolledBackException e) {
+        } catch (TransactionRolledBackException _) {
             rolledBack.incrementAndGet();
             return false;
         }

@@ -95,7 +95,7 @@ class ReplaySystemTest {
     private void killReplay() throws Exception {
         CountDownLatch responses = new CountDownLatch(2);
         try (FrameProxy proxy = new FrameProxy(URI.create(broker.uri()).getPort())) {
-            proxy.rule((isToBroker, template, frame) -> {
+            proxy.rule((_, template, frame) -> {
                 if (template == MessagesHandledDecoder.TEMPLATE_ID) {
                     responses.countDown();
                 }

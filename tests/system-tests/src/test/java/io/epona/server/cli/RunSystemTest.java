@@ -215,7 +215,7 @@ class RunSystemTest {
         CliProcess version = CliProcess.run("", "--version");
 
         assertEquals(CliExitCode.OK, version.exitCode());
-        assertTrue(version.out().get(0).matches("Epona \\d+\\.\\d+\\.\\d+ on Java \\d+"), version.out()::toString);
+        assertTrue(version.out().getFirst().matches("Epona \\d+\\.\\d+\\.\\d+ on Java \\d+"), version.out()::toString);
     }
 
     private CliProcess startBroker() throws IOException {
@@ -225,7 +225,7 @@ class RunSystemTest {
     /** The reason is the last line. Earlier lines may log the progress of startup. */
     private static void assertRefused(CliProcess refused, String detail) throws InterruptedException {
         assertEquals(CliExitCode.START_REFUSED, refused.exitCode());
-        String last = refused.err().get(refused.err().size() - 1);
+        String last = refused.err().getLast();
         assertTrue(last.startsWith("epona: ") && last.contains(detail), last);
         assertEquals(
                 1, refused.err().stream().filter(l -> !l.startsWith("time=")).count());

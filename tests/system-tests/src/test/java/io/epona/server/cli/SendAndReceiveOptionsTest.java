@@ -100,7 +100,7 @@ class SendAndReceiveOptionsTest extends JmsTest {
                 "subscriptions create desk topic://other")) {
             CliResult run = epona("", (command + " --client-id app").split(" "));
             assertEquals(1, run.exitCode(), run::toString);
-            assertTrue(run.err().get(0).contains("subscription exists"), run::toString);
+            assertTrue(run.err().getFirst().contains("subscription exists"), run::toString);
         }
 
         assertEquals(
@@ -161,7 +161,7 @@ class SendAndReceiveOptionsTest extends JmsTest {
         }
 
         String line =
-                succeed("", "receive", "queue://orders", "--count=1", "--json").get(0);
+                succeed("", "receive", "queue://orders", "--count=1", "--json").getFirst();
 
         for (String part : List.of("\"replyTo\":\"queue://replies\"", "\"order\":17", "\"bodyKind\":\"text\"")) {
             assertTrue(line.contains(part), line);

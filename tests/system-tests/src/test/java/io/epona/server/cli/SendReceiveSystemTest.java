@@ -44,7 +44,7 @@ class SendReceiveSystemTest {
         CliProcess receive = CliProcess.run("", "receive", QUEUE, "--url", url);
 
         assertEquals(CliExitCode.OK, send.exitCode(), send.err()::toString);
-        assertTrue(send.err().get(0).startsWith("sent 4 messages in "), send.err()::toString);
+        assertTrue(send.err().getFirst().startsWith("sent 4 messages in "), send.err()::toString);
         assertEquals(CliExitCode.OK, receive.exitCode(), receive.err()::toString);
         assertEquals(LINES, receive.out());
         assertEquals(1, receive.err().size(), receive.err()::toString);
@@ -104,7 +104,7 @@ class SendReceiveSystemTest {
 
             receive.interrupt();
 
-            assertTrue(receive.err().get(0).startsWith("received 1 messages in "), receive.err()::toString);
+            assertTrue(receive.err().getFirst().startsWith("received 1 messages in "), receive.err()::toString);
         }
         CliProcess again = CliProcess.run("", "receive", QUEUE, "--url", url, "--timeout", "300");
         assertEquals(List.of(), again.out());

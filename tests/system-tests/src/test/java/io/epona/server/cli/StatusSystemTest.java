@@ -45,7 +45,9 @@ class StatusSystemTest {
             CliResult troubled = CliResult.run("", "status", "--url", broker.uri(), "--json");
             assertEquals(CliExitCode.INCOMPLETE, troubled.exitCode());
             JsonCheck.assertObjects(1, troubled.out());
-            assertTrue(troubled.out().get(0).contains("{\"subject\":\"queue://DLQ.orders\""), troubled.out()::toString);
+            assertTrue(
+                    troubled.out().getFirst().contains("{\"subject\":\"queue://DLQ.orders\""),
+                    troubled.out()::toString);
         }
         CliResult gone = CliResult.run("", "status", "--url", uri);
         assertEquals(CliExitCode.FAILED, gone.exitCode());
@@ -106,7 +108,7 @@ class StatusSystemTest {
     void shouldReportItsHttpPort() throws Exception {
         try (CliProcess broker = CliProcess.start("run", "--memory", "--port", "0")) {
             broker.awaitReady();
-            Matcher ready = MONITORING.matcher(broker.out().get(0));
+            Matcher ready = MONITORING.matcher(broker.out().getFirst());
             assertTrue(ready.matches(), broker.out()::toString);
 
             HttpRequest request = HttpRequest.newBuilder(URI.create(ready.group(1) + "health/ready"))
@@ -130,7 +132,7 @@ class StatusSystemTest {
     void shouldDisableTheHttpPortOnRequest() throws Exception {
         try (CliProcess broker = CliProcess.start("run", "--memory", "--port", "0", "--http-port=-1")) {
             broker.awaitReady();
-            assertTrue(broker.out().get(0).endsWith("nothing on disk"), broker.out()::toString);
+            assertTrue(broker.out().getFirst().endsWith("nothing on disk"), broker.out()::toString);
         }
     }
 

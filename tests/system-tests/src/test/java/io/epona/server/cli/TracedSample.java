@@ -21,7 +21,7 @@ final class TracedSample {
         try (Connection connection = factory.createConnection();
                 JMSContext context = factory.createContext()) {
             Session listening = connection.createSession();
-            listening.createConsumer(listening.createQueue("orders")).setMessageListener(message -> heard.countDown());
+            listening.createConsumer(listening.createQueue("orders")).setMessageListener(_ -> heard.countDown());
             connection.start();
             Session sending = connection.createSession();
             MessageProducer producer = sending.createProducer(sending.createQueue("orders"));

@@ -41,8 +41,7 @@ class TracingSystemTest {
             for (String line : application.err()) {
                 Matcher span = SPAN.matcher(line);
                 if (span.matches()) {
-                    traces.computeIfAbsent(span.group(1), key -> new TreeSet<>())
-                            .add(span.group(2));
+                    traces.computeIfAbsent(span.group(1), _ -> new TreeSet<>()).add(span.group(2));
                 }
             }
         }

@@ -115,7 +115,7 @@ class AddressChangeSystemTest {
             probe.getOutputStream().write("GET /health/member HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
             String response = new String(probe.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             return response.contains(" 200 ") && response.contains(role);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -105,8 +105,8 @@ class ClusterCommandsTest {
                         .port(0)
                         .journal(journal -> journal.segmentLength(1 << 20))
                         .site(new SiteSettings(true, 1L << 30, 0))
-                        .siteLink(standbyPort, SiteEndpoint.of("127.0.0.1:" + ports.get(0))),
-                broker -> {});
+                        .siteLink(standbyPort, SiteEndpoint.of("127.0.0.1:" + ports.getFirst())),
+                _ -> {});
         try (standby;
                 MonitoredNodes nodes =
                         new MonitoredNodes(directory, null, builder -> builder.siteLink(unused.next(), partner))) {
@@ -118,7 +118,7 @@ class ClusterCommandsTest {
             assertResult(cluster(nodes.uri(0), "status"), 0, "node 0 leads");
 
             // Either site may respond first, and the standby is no cluster.
-            String sitePorts = "--site=127.0.0.1:" + ports.get(0) + "," + partner;
+            String sitePorts = "--site=127.0.0.1:" + ports.getFirst() + "," + partner;
             assertNotEquals(0, CliResult.exitCodeOf("cluster", "can-stop", "1", sitePorts));
         }
     }
@@ -228,7 +228,7 @@ class ClusterCommandsTest {
             for (String command : List.of("status", "cluster status", "cluster can-stop 0")) {
                 CliResult run = CliResult.run("", (command + " --url " + nodes.uri()).split(" "));
                 assertResult(run, 0);
-                assertTrue(run.err().get(0).startsWith("! node 1 has no exact copy"), run.toString());
+                assertTrue(run.err().getFirst().startsWith("! node 1 has no exact copy"), run.toString());
             }
             assertResult(cluster(nodes.uri(), "step-down"), 0);
         }

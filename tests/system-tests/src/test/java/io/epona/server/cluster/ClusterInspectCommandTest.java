@@ -57,14 +57,14 @@ class ClusterInspectCommandTest {
         assertEquals(4, text.exitCode());
         assertEquals(2, json.out().size());
         assertTrue(
-                json.out().get(0).startsWith("{\"committed\":{\"term\":-1,\"batch\":0},\"raftLog\":[],"),
+                json.out().getFirst().startsWith("{\"committed\":{\"term\":-1,\"batch\":0},\"raftLog\":[],"),
                 json::toString);
 
         Path result = Files.write(data.resolve("node.json"), json.out());
         CliResult compared = CliResult.run("", "cluster", "inspect", "--json", "--compare", result.toString());
         assertEquals(
                 List.of("{\"survivor\":" + JsonWriter.quoted(result.toString()) + ",\"compared\":1,\"withoutData\":[],"
-                        + json.out().get(0).substring(1)),
+                        + json.out().getFirst().substring(1)),
                 compared.out());
     }
 }

@@ -84,7 +84,7 @@ class ClusterMonitoringTest {
     @SuppressWarnings("try")
     void shouldNotCountALeaderWithAStuckEventLoopAsAMember() throws Exception {
         try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
-            try (BlockedEventLoop stuck = new BlockedEventLoop(nodes.uri(0))) {
+            try (BlockedEventLoop _ = new BlockedEventLoop(nodes.uri(0))) {
                 assertResponse(nodes.get(0, "/health/member"), 503, "does not respond");
             }
             assertResponse(nodes.get(0, "/health/member"), 200, "leader");
@@ -124,7 +124,7 @@ class ClusterMonitoringTest {
                         .journal(journal -> journal.segmentLength(1 << 20))
                         .site(new SiteSettings(true, 1L << 30, 0))
                         .siteLink(standbyPort, SiteEndpoint.of(addresses)),
-                broker -> {});
+                _ -> {});
         try (standby;
                 MonitoredNodes nodes = new MonitoredNodes(
                         directory,

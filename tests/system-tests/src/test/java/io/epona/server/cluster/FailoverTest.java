@@ -141,7 +141,7 @@ class FailoverTest {
         InMemoryNodes.await(() -> nodes.node(0).serving().isPresent(), "node serves");
         try (FrameProxy proxy =
                 new FrameProxy(nodes.node(0).serving().orElseThrow().port())) {
-            proxy.rule((isToBroker, template, frame) -> {
+            proxy.rule((_, template, frame) -> {
                 if (template == WelcomeDecoder.TEMPLATE_ID) {
                     NioBuffer buffer = new NioBuffer();
                     buffer.wrap(frame);
@@ -200,9 +200,9 @@ class FailoverTest {
             long number = admin.beginReplay(replay);
 
             cluster.elect(1);
-            assertEquals(count, admin.continueReplay(replay, number, total -> {}));
+            assertEquals(count, admin.continueReplay(replay, number, _ -> {}));
             cluster.elect(2);
-            assertEquals(0, admin.continueReplay(replay, number, total -> {}));
+            assertEquals(0, admin.continueReplay(replay, number, _ -> {}));
 
             JMSConsumer consumer = context.createConsumer(context.createQueue("again"));
             for (int i = 0; i < count; i++) {

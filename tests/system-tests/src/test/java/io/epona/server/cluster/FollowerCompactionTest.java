@@ -69,7 +69,7 @@ class FollowerCompactionTest {
     }
 
     private static int fileCount(InMemoryNodes nodes, int node, String suffix) {
-        File[] files = nodes.journal(node).toFile().listFiles((parent, name) -> name.endsWith(suffix));
+        File[] files = nodes.journal(node).toFile().listFiles((_, name) -> name.endsWith(suffix));
         return files == null ? 0 : files.length;
     }
 }

@@ -116,6 +116,6 @@ class FormatGuardTest {
         try (EponaAdmin admin = EponaAdmin.connect(nodes.uri())) {
             admin.forEachRow("status", "", row -> versions.add((Long) row.get("effectsVersion")));
         }
-        return versions.get(0);
+        return versions.getFirst();
     }
 }

@@ -22,7 +22,7 @@ class GatewayLeadershipTest {
     @Test
     void shouldListenOnlyOnTheLeaderAndAgainInALaterTerm(@TempDir Path directory) throws Exception {
         List<Integer> ports = IntStream.range(0, InMemoryNodes.COUNT)
-                .mapToObj(each -> Ports.next())
+                .mapToObj(_ -> Ports.next())
                 .toList();
         Iterator<Integer> next = ports.iterator();
         try (InMemoryNodes nodes = new InMemoryNodes(
@@ -47,7 +47,7 @@ class GatewayLeadershipTest {
         for (int port : ports) {
             try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 open.add(socket.getPort());
-            } catch (SocketException e) {
+            } catch (SocketException _) {
                 // Refused, or reset by a gateway that is stopping.
             } catch (IOException e) {
                 throw new UncheckedIOException(e);

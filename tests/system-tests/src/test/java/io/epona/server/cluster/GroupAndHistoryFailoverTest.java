@@ -88,7 +88,7 @@ class GroupAndHistoryFailoverTest {
                         .send(context.createQueue("orders"), new byte[2_000]);
             }
         }
-        admin.purge("orders", "", EponaAdmin.NO_LIMIT, count -> {});
+        admin.purge("orders", "", EponaAdmin.NO_LIMIT, _ -> {});
     }
 
     @Test
@@ -101,7 +101,7 @@ class GroupAndHistoryFailoverTest {
             nodes.elect(1);
 
             assertEquals(new NamedReplay.Start(number, true), replay.begin());
-            assertEquals(COUNT, replay.finish(number, count -> {}));
+            assertEquals(COUNT, replay.finish(number, _ -> {}));
         }
     }
 
@@ -119,7 +119,7 @@ class GroupAndHistoryFailoverTest {
             }
 
             assertEquals(
-                    COUNT, admin.replay(Replay.ofQueue("orders", Instant.EPOCH).into("again"), count -> {}));
+                    COUNT, admin.replay(Replay.ofQueue("orders", Instant.EPOCH).into("again"), _ -> {}));
             List<Object> sizes = new ArrayList<>();
             admin.forEachRow("destinations", "queue://orders", row -> sizes.add(row.get("retainedBytes")));
             long[] total = {0};
@@ -132,7 +132,7 @@ class GroupAndHistoryFailoverTest {
         try (JMSContext context = connect()) {
             for (int i = 0; i < COUNT; i++) {
                 context.createProducer().send(context.createQueue("other"), new byte[20_000]);
-                admin.purge("other", "", EponaAdmin.NO_LIMIT, count -> {});
+                admin.purge("other", "", EponaAdmin.NO_LIMIT, _ -> {});
             }
         }
     }

@@ -49,7 +49,7 @@ final class InMemoryNodes implements AutoCloseable {
         BrokerBuilder own = settings.apply(EponaBroker.builder())
                 .dataDirectory(directory(node))
                 .port(ports.get(node));
-        nodes.set(node, BrokerNode.start(own, cluster.node(node), broker -> {}));
+        nodes.set(node, BrokerNode.start(own, cluster.node(node), _ -> {}));
     }
 
     BrokerNode node(int node) {

@@ -33,7 +33,7 @@ class LeaderExitSystemTest {
 
     private final List<CliProcess> nodes = new ArrayList<>();
     private final List<Integer> clientPorts =
-            IntStream.range(0, SIZE).mapToObj(node -> Ports.next()).toList();
+            IntStream.range(0, SIZE).mapToObj(_ -> Ports.next()).toList();
     private final int memberPort = Ports.nextRange(ClusterMember.PORTS);
 
     @TempDir

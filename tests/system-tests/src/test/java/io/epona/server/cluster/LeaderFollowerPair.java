@@ -57,8 +57,8 @@ public final class LeaderFollowerPair {
     public EponaBroker start(BrokerBuilder builder, Path data, BrokerBuilder same, Path sameData) {
         leaderData = data;
         followerData = sameData;
-        leader = BrokerNode.start(builder.dataDirectory(data), cluster.node(0), broker -> {});
-        follower = BrokerNode.start(same.dataDirectory(sameData), cluster.node(1), broker -> {});
+        leader = BrokerNode.start(builder.dataDirectory(data), cluster.node(0), _ -> {});
+        follower = BrokerNode.start(same.dataDirectory(sameData), cluster.node(1), _ -> {});
         cluster.elect(0);
         await(() -> leader.serving().isPresent() || leader.failure().isPresent(), () -> "node serves");
         return leader.serving().orElseThrow();
@@ -78,7 +78,7 @@ public final class LeaderFollowerPair {
         EponaBroker broker = follower.serving().orElseThrow();
         try (EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
             awaitSame(this::onDisk, () -> inMemory(admin));
-        } catch (JMSSecurityException e) {
+        } catch (JMSSecurityException _) {
             // Only an authenticated user could query the broker.
             assertEquals(List.of(), broker.failure().stream().toList());
         } finally {

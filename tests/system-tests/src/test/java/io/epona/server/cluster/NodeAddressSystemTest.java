@@ -29,7 +29,7 @@ class NodeAddressSystemTest {
 
     private final List<CliProcess> processes = new ArrayList<>();
     private final List<Integer> clientPorts =
-            IntStream.range(0, SIZE).mapToObj(node -> Ports.next()).toList();
+            IntStream.range(0, SIZE).mapToObj(_ -> Ports.next()).toList();
     private final String members = IntStream.range(0, SIZE)
             .mapToObj(node -> "mq" + node + ":" + Ports.nextRange(ClusterMember.PORTS))
             .collect(Collectors.joining(","));

@@ -96,7 +96,7 @@ class NodeUsersTest {
                         .port(0)
                         .users(users),
                 new InMemoryConsensus(new Random(1)).node(0),
-                broker -> {})) {
+                _ -> {})) {
             assertTrue(node.failure().orElseThrow().getMessage().contains("file=" + users + " line=1"));
         }
     }

@@ -66,7 +66,7 @@ class SurvivorChoiceTest {
     @Test
     void shouldCountANodeWithoutDataAndWarnOfMissingOnes() throws IOException {
         CliResult empty = CliResult.run("", "cluster", "inspect", "--json", "--data=" + directory.resolve("lost"));
-        String noData = empty.out().get(0);
+        String noData = empty.out().getFirst();
 
         assertEquals(1, empty.exitCode());
         assertCompares(List.of(json("3/9 none a data")), 0, "only 1 of 3 members");

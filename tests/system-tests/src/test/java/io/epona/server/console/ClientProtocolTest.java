@@ -31,7 +31,7 @@ class ClientProtocolTest {
                 List<String> table = CliResult.run(
                                 "", report, "list", "--url", rig.broker().uri())
                         .out();
-                assertTrue(table.get(0).endsWith(" PROTOCOL"), table::toString);
+                assertTrue(table.getFirst().endsWith(" PROTOCOL"), table::toString);
                 assertEquals(
                         1, table.stream().filter(row -> row.endsWith(" amqp")).count(), table::toString);
                 assertTrue(table.stream().anyMatch(row -> row.endsWith(" epona")), table::toString);

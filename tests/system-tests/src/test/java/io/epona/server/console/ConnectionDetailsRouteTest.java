@@ -24,8 +24,9 @@ class ConnectionDetailsRouteTest {
                         new EponaConnectionFactory(rig.broker().uri()).createContext(JMSContext.SESSION_TRANSACTED);
                 JMSContext other = new EponaConnectionFactory(rig.broker().uri()).createContext()) {
             billing.createConsumer(billing.createQueue("invoices"));
-            Object id =
-                    ((Map<?, ?>) ((List<?>) described(rig.get("/api/consumers")).get("rows")).get(0)).get("connection");
+            Object id = ((Map<?, ?>)
+                            ((List<?>) described(rig.get("/api/consumers")).get("rows")).getFirst())
+                    .get("connection");
             other.createConsumer(other.createQueue("others"));
             billing.createProducer().send(billing.createQueue("orders"), "saddle");
             // A round trip of the same session, after which the broker has the message.

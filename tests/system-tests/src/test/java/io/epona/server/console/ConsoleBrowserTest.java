@@ -87,9 +87,9 @@ class ConsoleBrowserTest {
         Map<String, Object> status = new LinkedHashMap<>(well.statusColumns());
         status.put("preparedBranches", 1L);
         status.put("oldestPreparedMs", TimeUnit.HOURS.toMillis(2));
-        Map<String, Object> letters = well.destinations().get(0).toMap();
+        Map<String, Object> letters = well.destinations().getFirst().toMap();
         letters.putAll(Map.of("destination", "queue://DLQ.orders", "messages", 48_211L, "deadLetterQueue", true));
-        Map<String, Object> unread = well.destinations().get(0).toMap();
+        Map<String, Object> unread = well.destinations().getFirst().toMap();
         unread.putAll(Map.of("messages", 12L, "oldestMs", TimeUnit.HOURS.toMillis(3)));
         Map<String, Object> slow =
                 Map.of("destination", "queue://orders", "address", "10.0.0.7:40112", "unacknowledged", 1_000L);

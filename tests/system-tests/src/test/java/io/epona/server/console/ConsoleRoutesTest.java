@@ -43,7 +43,7 @@ class ConsoleRoutesTest {
     private Path directory;
 
     static Map<?, ?> description() throws IOException, JMSException {
-        String text = bodyOf(StaticFile.ALL.get(StaticFile.ALL.size() - 1).response());
+        String text = bodyOf(StaticFile.ALL.getLast().response());
         return (Map<?, ?>) JsonSchemaCheck.parse(text);
     }
 
@@ -122,7 +122,7 @@ class ConsoleRoutesTest {
                     1,
                     ask(rig, "POST", "/api/destinations/delete?force=true&destination=" + encoded("queue://other"))
                             .get("droppedMessages"));
-            Object id = ((Map<?, ?>) rows(rig, "/api/connections").get(0)).get("connection");
+            Object id = ((Map<?, ?>) rows(rig, "/api/connections").getFirst()).get("connection");
             ask(rig, "POST", "/api/connections/close?connection=" + id);
         }
     }
@@ -141,7 +141,7 @@ class ConsoleRoutesTest {
             context.createProducer().setDeliveryDelay(3_600_000).send(context.createQueue("jobs"), NASTY);
 
             List<?> delayed = rows(rig, "/api/messages/delayed?queue=jobs");
-            String id = ((Map<?, ?>) delayed.get(0)).get("messageId").toString();
+            String id = ((Map<?, ?>) delayed.getFirst()).get("messageId").toString();
             String one = "/api/messages/reschedule?queue=jobs&id=" + encoded(id) + "&to=";
             assertEquals(400, rig.ask("POST", one + "soon", null).statusCode());
             assertEquals(1, ask(rig, "POST", one + "now").get("rescheduled"));
@@ -246,9 +246,10 @@ class ConsoleRoutesTest {
             }
             assertEquals(
                     "queue://DLQ.all",
-                    ((Map<?, ?>) ((List<?>) ask(rig, "GET", "/api/overview").get("findings")).get(0)).get("subject"));
+                    ((Map<?, ?>) ((List<?>) ask(rig, "GET", "/api/overview").get("findings")).getFirst())
+                            .get("subject"));
             Map<?, ?> first =
-                    (Map<?, ?>) rows(rig, "/api/messages?queue=DLQ.all").get(0);
+                    (Map<?, ?>) rows(rig, "/api/messages?queue=DLQ.all").getFirst();
             assertEquals("maxDeliveries", ((Map<?, ?>) first.get("properties")).get("JMS_Epona_DeadLetterCause"));
 
             String one = "/api/messages/return?queue=DLQ.all&id="
@@ -279,7 +280,7 @@ class ConsoleRoutesTest {
             assertEquals(100, page.get("total"));
             List<?> rows = (List<?>) page.get("rows");
             assertEquals(5, rows.size());
-            assertEquals("queue://Shop.104", ((Map<?, ?>) rows.get(0)).get("destination"));
+            assertEquals("queue://Shop.104", ((Map<?, ?>) rows.getFirst()).get("destination"));
             assertEquals(400, rig.get("/api/destinations?sort=beauty").statusCode());
         }
     }

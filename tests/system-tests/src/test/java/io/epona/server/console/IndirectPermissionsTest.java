@@ -136,7 +136,7 @@ class IndirectPermissionsTest {
             assertEquals(List.of("secret", "", ""), column(monitor, "schedules", "", "body"));
             assertEquals(List.of(ids.get(0)), column(monitor, "pastMessages", "* 0 0 ", "messageId"));
             assertEquals(List.of(ids.get(0)), column(monitor, "delayedMessages", "queue://orders", "messageId"));
-            assertThrows(JMSException.class, () -> monitor.delayed("payroll").forEach(row -> {}));
+            assertThrows(JMSException.class, () -> monitor.delayed("payroll").forEach(_ -> {}));
             assertEquals(List.of(), column(monitor, "messageTrace", ids.get(1), "event"));
             assertEquals(List.of("stored"), column(monitor, "messageTrace", ids.get(2), "event"));
         }
@@ -185,8 +185,8 @@ class IndirectPermissionsTest {
                 assertNull(admin.queue("orders").properties().get(key));
                 desk.setQueueProperties("orders", false, Map.of(key, "parked.*"));
             }
-            assertThrows(JMSSecurityException.class, () -> desk.move("orders", "payroll", "", 1, count -> {}));
-            assertThrows(JMSSecurityException.class, () -> desk.move("payroll", "orders", "", 1, count -> {}));
+            assertThrows(JMSSecurityException.class, () -> desk.move("orders", "payroll", "", 1, _ -> {}));
+            assertThrows(JMSSecurityException.class, () -> desk.move("payroll", "orders", "", 1, _ -> {}));
             assertThrows(
                     JMSSecurityException.class,
                     () -> desk.beginReplay(new Replay(true, "payroll", past, null, "", "orders")));

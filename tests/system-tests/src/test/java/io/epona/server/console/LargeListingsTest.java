@@ -86,7 +86,7 @@ class LargeListingsTest {
             Queue queue = context.createQueue("q");
             context.createProducer()
                     .setProperty("ratio", Double.NaN)
-                    .send(queue, bodies.get(0))
+                    .send(queue, bodies.getFirst())
                     .send(queue, bytes)
                     .send(queue, Map.of("a", "\"\n"));
 

@@ -89,8 +89,8 @@ class MetricsHistoryTest {
     void shouldKeepOnlyTheLatestSamplesInOrder() throws Exception {
         try (HttpBrokerFixture rig = new HttpBrokerFixture(null).start()) {
             rig.broker().sampleMetrics(Duration.ofMillis(1));
-            long firstMs = column(await(rig, "", rows -> true), "timeMs").get(0);
-            await(rig, "", rows -> column(rows, "timeMs").get(0) > firstMs);
+            long firstMs = column(await(rig, "", _ -> true), "timeMs").getFirst();
+            await(rig, "", rows -> column(rows, "timeMs").getFirst() > firstMs);
             rig.broker().sampleMetrics(Duration.ofHours(1));
 
             List<Long> times = column(await(rig, "", rows -> rows.size() == SAMPLES), "timeMs");

@@ -50,7 +50,7 @@ class ReverseProxySystemTest {
     private ChildProcess startProxy(HttpBrokerFixture broker) throws Exception {
         assumeTrue(Files.isExecutable(NGINX), "nginx is not installed");
         String location = ManualBlock.readSection("console.md", "Behind a reverse proxy")
-                .get(0)
+                .getFirst()
                 .text()
                 .replace("https://127.0.0.1:7668/", broker.url())
                 .replace(
@@ -89,7 +89,7 @@ class ReverseProxySystemTest {
                 + Base64.getEncoder()
                         .encodeToString(("ops:" + HttpBrokerFixture.PASSWORD).getBytes(StandardCharsets.UTF_8));
         try (HttpBrokerFixture broker = HttpBrokerFixture.of(secured()).start();
-                ChildProcess proxy = startProxy(broker)) {
+                ChildProcess _ = startProxy(broker)) {
             assertEquals(200, status("GET", ""));
             assertEquals(401, status("GET", "api/overview"));
             assertEquals(200, status("GET", "api/overview", login));
@@ -104,7 +104,7 @@ class ReverseProxySystemTest {
     void shouldRejectAForeignNameIfNoLoginIsNeeded() throws Exception {
         try (HttpBrokerFixture broker = HttpBrokerFixture.of(secured().override(ConfigKey.ANONYMOUS, true))
                         .start();
-                ChildProcess proxy = startProxy(broker)) {
+                ChildProcess _ = startProxy(broker)) {
             assertEquals(403, status("GET", ""));
         }
     }
@@ -117,7 +117,7 @@ class ReverseProxySystemTest {
         assumeTrue(chromium.isPresent(), "no Chromium on the PATH");
         String url = "http://" + HOST + ":" + port + "/epona/";
         try (HttpBrokerFixture broker = HttpBrokerFixture.of(secured()).start();
-                ChildProcess proxy = startProxy(broker);
+                ChildProcess _ = startProxy(broker);
                 HeadlessBrowser browser = HeadlessBrowser.start(chromium.get(), profile)) {
             browser.signIn(url, "ops", HttpBrokerFixture.PASSWORD);
             browser.open(url + "#/destinations");

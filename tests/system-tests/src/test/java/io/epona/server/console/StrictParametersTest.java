@@ -42,7 +42,7 @@ class StrictParametersTest {
 
     @Test
     void shouldRejectUnknownEmptyAndRepeatedParametersOnEveryChangingRoute() throws Exception {
-        HttpRoute undeclared = new HttpRoute("PUT", "/future", request -> {
+        HttpRoute undeclared = new HttpRoute("PUT", "/future", _ -> {
             throw new AssertionError("page ran");
         });
         try (HttpBrokerFixture rig = new HttpBrokerFixture(null, undeclared).start()) {

@@ -161,7 +161,7 @@ class DefinitionsTest {
         assertSays(1, "conflict subscription=high clientId=app (selector: price > 10 -> price > 99)", conflict);
         assertEquals(FILE, export());
         try (EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
-            assertEquals(1, admin.subscriptions("prices.eur").get(0).messages());
+            assertEquals(1, admin.subscriptions("prices.eur").getFirst().messages());
         }
     }
 

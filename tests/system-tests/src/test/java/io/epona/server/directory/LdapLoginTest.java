@@ -379,7 +379,7 @@ class LdapLoginTest {
         try (Socket socket = server.accept()) {
             socket.getOutputStream().write(HexFormat.of().parseHex("300c02010178070a010004000400"));
             socket.getInputStream().readAllBytes();
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The client has given up already.
         }
     }

@@ -173,7 +173,7 @@ final class Slapd implements AutoCloseable {
         assertTrue(process.isAlive(), this::output);
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             return socket.isConnected();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

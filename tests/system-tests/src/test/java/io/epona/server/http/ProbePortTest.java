@@ -119,7 +119,7 @@ class ProbePortTest {
     @SuppressWarnings("try")
     void shouldFailWhileTheEventLoopIsStuck(String probe) throws Exception {
         try (HttpBrokerFixture rig = broker(null, false).start()) {
-            try (BlockedEventLoop stuck = new BlockedEventLoop(rig.broker().uri())) {
+            try (BlockedEventLoop _ = new BlockedEventLoop(rig.broker().uri())) {
                 assertEquals(503, rig.askProbePort("GET", probe).statusCode());
             }
             assertEquals(200, rig.askProbePort("GET", probe).statusCode());

@@ -44,11 +44,11 @@ class ResponseStreamingTest {
                 }
             });
         }),
-        new HttpRoute("GET", "/endless", request -> text(this::writeEndlessly)),
-        new HttpRoute("GET", "/error", request -> {
+        new HttpRoute("GET", "/endless", _ -> text(this::writeEndlessly)),
+        new HttpRoute("GET", "/error", _ -> {
             throw new NoClassDefFoundError("planted");
         }),
-        new HttpRoute("GET", "/unprintable", request -> {
+        new HttpRoute("GET", "/unprintable", _ -> {
             throw new UnprintableException();
         })
     };

@@ -108,7 +108,7 @@ class ExportedHistoryTest {
         try (EponaBroker broker = start(target);
                 EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
             JMSException e = assertThrows(
-                    JMSException.class, () -> admin.replay(Replay.ofQueue("busy", Instant.EPOCH), count -> {}));
+                    JMSException.class, () -> admin.replay(Replay.ofQueue("busy", Instant.EPOCH), _ -> {}));
             assertTrue(e.getMessage().contains("before the retained history"), e.getMessage());
         }
     }
@@ -143,7 +143,7 @@ class ExportedHistoryTest {
             admin.setTopicProperties("news", false, Map.of("retentionMs", "1d"));
             admin.createQueue("copies");
             Replay replay = Replay.ofTopic("news", Instant.EPOCH, "copies");
-            JMSException e = assertThrows(JMSException.class, () -> admin.replay(replay, count -> {}));
+            JMSException e = assertThrows(JMSException.class, () -> admin.replay(replay, _ -> {}));
             assertTrue(e.getMessage().contains("before the retained history"), e.getMessage());
         }
     }
@@ -178,9 +178,9 @@ class ExportedHistoryTest {
 
         try (EponaBroker broker = start(data);
                 EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
-            assertEquals(COUNT, admin.replay(Replay.ofQueue("audit", Instant.EPOCH), count -> {}));
+            assertEquals(COUNT, admin.replay(Replay.ofQueue("audit", Instant.EPOCH), _ -> {}));
             JMSException e = assertThrows(
-                    JMSException.class, () -> admin.replay(Replay.ofQueue("busy", Instant.EPOCH), count -> {}));
+                    JMSException.class, () -> admin.replay(Replay.ofQueue("busy", Instant.EPOCH), _ -> {}));
             assertTrue(e.getMessage().contains("before the retained history"), e.getMessage());
         }
     }
@@ -196,11 +196,12 @@ class ExportedHistoryTest {
                 CliResult.run(String.join("\n", export.out()), "journal", "import", target.toString(), "--json");
 
         assertEquals(0, export.exitCode(), export.err()::toString);
-        assertTrue(imported.out().get(0).startsWith("{\"ok\":true,\"imported\":" + COUNT + ","), imported::toString);
+        assertTrue(
+                imported.out().getFirst().startsWith("{\"ok\":true,\"imported\":" + COUNT + ","), imported::toString);
         try (EponaBroker broker = start(target);
                 EponaAdmin admin = EponaAdmin.connect(broker.uri());
                 JMSContext context = new EponaConnectionFactory(broker.uri()).createContext()) {
-            assertEquals(COUNT, admin.replay(Replay.ofQueue("audit", Instant.EPOCH), count -> {}));
+            assertEquals(COUNT, admin.replay(Replay.ofQueue("audit", Instant.EPOCH), _ -> {}));
             JMSConsumer consumer = context.createConsumer(context.createQueue("audit"));
             bodies.forEach(body -> assertEquals(body, consumer.receiveBody(String.class, TIMEOUT_MS)));
         }

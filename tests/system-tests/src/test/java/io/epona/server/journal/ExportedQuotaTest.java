@@ -112,7 +112,7 @@ class ExportedQuotaTest {
         arguments.addAll(List.of(options));
         List<String> lines = CliResult.run("", arguments.toArray(String[]::new)).out();
 
-        assertEquals("{\"epona\":\"messages\",\"version\":" + version + "}", lines.get(0));
+        assertEquals("{\"epona\":\"messages\",\"version\":" + version + "}", lines.getFirst());
         assertEquals(hasCreator, lines.toString().contains("\"creator\""), lines::toString);
     }
 

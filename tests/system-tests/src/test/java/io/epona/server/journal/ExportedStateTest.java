@@ -105,8 +105,8 @@ class ExportedStateTest {
                 assertEquals("returned", events.receiveBody(String.class, TIMEOUT_MS));
             }
         }
-        admin.delayed("sooner").reschedule("", Instant.EPOCH.plusSeconds(1), EponaAdmin.NO_LIMIT, count -> {});
-        admin.delayed("later").reschedule("", Instant.parse("2100-01-01T00:00:00Z"), EponaAdmin.NO_LIMIT, count -> {});
+        admin.delayed("sooner").reschedule("", Instant.EPOCH.plusSeconds(1), EponaAdmin.NO_LIMIT, _ -> {});
+        admin.delayed("later").reschedule("", Instant.parse("2100-01-01T00:00:00Z"), EponaAdmin.NO_LIMIT, _ -> {});
     }
 
     private static void prepareBranches(String uri) throws XAException {
@@ -168,12 +168,14 @@ class ExportedStateTest {
                     List.of("gone", "waiting"),
                     events.stream().map(row -> row.get("state")).toList());
             assertTrue(
-                    exported.toString().contains("\"number\":" + events.get(0).get("cameMs")), events::toString);
+                    exported.toString()
+                            .contains("\"number\":" + events.getFirst().get("cameMs")),
+                    events::toString);
             assertEquals(2, receive(context, "events").getIntProperty("JMSXDeliveryCount"));
             assertEquals("sooner", receive(context, "sooner").getBody(String.class));
             List<Map<String, Object>> later = new ArrayList<>();
             admin.forEachRow("delayedMessages", "queue://later", later::add);
-            assertTrue(later.get(0).containsValue(4_102_444_800_000L), later::toString);
+            assertTrue(later.getFirst().containsValue(4_102_444_800_000L), later::toString);
             assertEquals(
                     Map.of("maxMessages", "1", "paused", "senders"),
                     admin.queue("grouped").properties());
@@ -183,7 +185,7 @@ class ExportedStateTest {
                             .map(each -> each.name() + " " + each.backlog().messages())
                             .sorted()
                             .toList());
-            assertEquals(2, admin.replay(Replay.ofQueue("events", Instant.EPOCH).into("empty"), count -> {}));
+            assertEquals(2, admin.replay(Replay.ofQueue("events", Instant.EPOCH).into("empty"), _ -> {}));
         }
     }
 

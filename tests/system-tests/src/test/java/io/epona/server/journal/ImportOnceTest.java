@@ -69,7 +69,7 @@ class ImportOnceTest {
         assertResult(0, "imported already: count=600", importInto(broker.uri(), file, "--once", "--messages-only"));
 
         assertEquals(0, admin.queue("orders").messages());
-        String other = export(1, i -> message("queue://orders", null, ""));
+        String other = export(1, _ -> message("queue://orders", null, ""));
         assertResult(0, "imported=1 ", importInto(broker.uri(), other, "--once"));
     }
 
@@ -117,7 +117,7 @@ class ImportOnceTest {
         }
         String file = export(
                 1,
-                i -> "{\"destination\":\"topic://news\",\"subscriptions\":[{\"name\":\"s0\",\"shared\":true}],"
+                _ -> "{\"destination\":\"topic://news\",\"subscriptions\":[{\"name\":\"s0\",\"shared\":true}],"
                         + "\"bodyKind\":\"text\",\"body\":\"\"}\n");
         stop();
 
@@ -146,7 +146,7 @@ class ImportOnceTest {
             stop();
 
             assertResult(
-                    0, "has no slots", importOffline(export(1, i -> message("queue://elsewhere", null, "")), "--once"));
+                    0, "has no slots", importOffline(export(1, _ -> message("queue://elsewhere", null, "")), "--once"));
             assertResult(1, "was imported online", importOffline(online, "--once"));
             assertResult(0, "imported=3 leftOut=0", importOffline(offline, "--once"));
             assertResult(0, "imported=0 leftOut=3", importOffline(offline, "--once"));

@@ -147,7 +147,7 @@ class JournalRepairSystemTest {
         assertSays(repair, "more messages may be lost");
         assertEquals(before, original.listing());
         List<String> bodies = copy.receiveAll("orders");
-        assertEquals("last", bodies.get(bodies.size() - 1));
+        assertEquals("last", bodies.getLast());
         assertTrue(bodies.size() > 220 && bodies.size() < 260, () -> "messages=" + bodies.size());
         assertEquals(CliExitCode.FAILED, export.exitCode());
         assertEquals(bodies.size() + 1, export.out().size());
@@ -176,7 +176,7 @@ class JournalRepairSystemTest {
         original = written.inSmallSegments(original.directory());
         Path journal = original.segment().getParent();
         List<SegmentHeader> headers = ReadOnlyJournalInspector.readHeaders(journal);
-        SegmentHeader newest = headers.get(headers.size() - 1);
+        SegmentHeader newest = headers.getLast();
         SegmentHeader unstarted = headers.get(headers.size() - 2).next(newest.createdMs(), newest.segmentLength());
         try (RandomAccessFile file =
                 new RandomAccessFile(journal.resolve(newest.fileName()).toFile(), "rw")) {

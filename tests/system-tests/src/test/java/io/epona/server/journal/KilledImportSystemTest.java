@@ -94,7 +94,7 @@ class KilledImportSystemTest {
                     }
                 }
             }
-        } catch (IOException notYetCreated) {
+        } catch (IOException _) {
             return false;
         }
         return length > offset;

@@ -227,7 +227,7 @@ class LossReportRandomTest {
 
     private static TreeSet<String> segments(TwoSites sites) {
         return new TreeSet<>(List.of(
-                sites.primary.data.resolve("journal").toFile().list((parent, name) -> SegmentHeader.isFileName(name))));
+                sites.primary.data.resolve("journal").toFile().list((_, name) -> SegmentHeader.isFileName(name))));
     }
 
     private static void assertBalanced(List<Entry> promoted, List<Entry> last, Path report) throws IOException {
@@ -252,7 +252,7 @@ class LossReportRandomTest {
         for (Map<String, Object> branch : branches(atEnd)) {
             for (Object queue : (List<?>) branch.get("consumed")) {
                 ((List<?>) ((Map<?, ?>) queue).get("numbers"))
-                        .forEach(number -> expected.computeIfAbsent(branch.get("xid"), key -> new HashSet<>())
+                        .forEach(number -> expected.computeIfAbsent(branch.get("xid"), _ -> new HashSet<>())
                                 .add(number));
             }
         }
@@ -262,7 +262,7 @@ class LossReportRandomTest {
             for (Object file : (List<?>) branch.getOrDefault("files", List.of())) {
                 if (file.toString().matches(".*(input|redelivered).*")) {
                     read(report, file.toString())
-                            .forEach(entry -> found.computeIfAbsent(branch.get("xid"), key -> new HashSet<>())
+                            .forEach(entry -> found.computeIfAbsent(branch.get("xid"), _ -> new HashSet<>())
                                     .add(entry.number()));
                 }
             }
@@ -279,7 +279,7 @@ class LossReportRandomTest {
     private static List<Entry> exported(Path report) throws IOException {
         List<Entry> all = new ArrayList<>();
         for (String file :
-                report.toFile().list((parent, name) -> name.matches("(lost|uncertain|branch-(?!.*redelivered)).*"))) {
+                report.toFile().list((_, name) -> name.matches("(lost|uncertain|branch-(?!.*redelivered)).*"))) {
             all.addAll(read(report, file));
         }
         return all;

@@ -67,7 +67,7 @@ class MissingSegmentTest {
                 context.createProducer().send(context.createQueue("orders"), BODY);
             }
         }
-        assertEquals(isCompacted, segments().get(0).basePosition() > 0);
+        assertEquals(isCompacted, segments().getFirst().basePosition() > 0);
         assertEquals(0, verify(data()).exitCode());
     }
 
@@ -86,7 +86,7 @@ class MissingSegmentTest {
         if (!hasCheckpoint) {
             Files.delete(journal().resolve("checkpoint.epc"));
         }
-        Files.delete(journal().resolve(segments().get(0).file()));
+        Files.delete(journal().resolve(segments().getFirst().file()));
 
         assertRefused("segments before the oldest file are missing");
         assertRepairs();

@@ -82,7 +82,7 @@ class OnlineImportCountsTest {
 
     @Test
     void shouldStillDropASendThatRepeatsAnImportedIdEvenIfItForwardsThatMessage() throws Exception {
-        assertResult(0, "imported=2", importInto(broker.uri(), export(2, i -> message("queue://dead", "same", ""))));
+        assertResult(0, "imported=2", importInto(broker.uri(), export(2, _ -> message("queue://dead", "same", ""))));
 
         try (JMSContext context =
                 new EponaConnectionFactory(broker.uri()).createContext(JMSContext.SESSION_TRANSACTED)) {
@@ -114,8 +114,8 @@ class OnlineImportCountsTest {
     void shouldFailIfALimitDropsMessagesUnlessThatIsAllowed() throws Exception {
         admin.setQueueProperties("short", true, Map.of("maxMessages", "10", "atLimit", "dropOldest"));
 
-        assertResult(0, "imported=10", importInto(broker.uri(), export(10, i -> message("queue://short", null, ""))));
-        String one = export(1, i -> message("queue://short", null, ""));
+        assertResult(0, "imported=10", importInto(broker.uri(), export(10, _ -> message("queue://short", null, ""))));
+        String one = export(1, _ -> message("queue://short", null, ""));
         CliResult beyond = importInto(broker.uri(), one);
 
         assertResult(1, "destination=queue://short count=1", beyond);

@@ -44,7 +44,7 @@ class ShardJournalToolsTest {
         CliResult export = run("", "export", copy);
 
         assertResult(CliExitCode.OK, "has only its part: shard=1", export);
-        assertEquals("{\"epona\":\"messages\",\"version\":5}", export.out().get(0));
+        assertEquals("{\"epona\":\"messages\",\"version\":5}", export.out().getFirst());
         assertTrue(export.out().containsAll(List.of(SHARD, BRANCH, OUTCOME)), export::toString);
         assertResult(CliExitCode.INCOMPLETE, "without its identity", run("", "export", copy, "--messages-only"));
     }

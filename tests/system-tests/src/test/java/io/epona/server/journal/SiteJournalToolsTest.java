@@ -489,7 +489,7 @@ class SiteJournalToolsTest {
                 JournalConfig.builder(data.resolve("journal"))
                         .segmentLength(LARGE_SEGMENT)
                         .build(),
-                view -> {},
+                _ -> {},
                 new DurabilityListener() {
                     @Override
                     public void onDurable(long position) {

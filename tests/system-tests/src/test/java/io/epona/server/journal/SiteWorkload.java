@@ -61,8 +61,8 @@ final class SiteWorkload implements AutoCloseable {
                 case 0, 1, 2, 3, 4 -> send(context, 1 + random.nextInt(12), 100);
                 case 5, 6, 7, 8 -> receive(context);
                 case 9 -> fail();
-                case 10 -> admin.purge(pick(QUEUES), "odd = true", 5, count -> {});
-                case 11 -> admin.move("a", "b", "", 3, count -> {});
+                case 10 -> admin.purge(pick(QUEUES), "odd = true", 5, _ -> {});
+                case 11 -> admin.move("a", "b", "", 3, _ -> {});
                 case 12 -> sendLarge();
                 case 13 -> large.commit();
                 case 14, 15 -> prepare();
@@ -142,9 +142,9 @@ final class SiteWorkload implements AutoCloseable {
 
     private void complete() throws XAException {
         if (!prepared.isEmpty() && random.nextInt(4) == 0) {
-            xa.getXAResource().rollback(prepared.remove(0));
+            xa.getXAResource().rollback(prepared.removeFirst());
         } else if (!prepared.isEmpty()) {
-            xa.getXAResource().commit(prepared.remove(0), false);
+            xa.getXAResource().commit(prepared.removeFirst(), false);
         }
     }
 

@@ -77,7 +77,7 @@ final class TwoSites implements AutoCloseable {
                                     .withMessageSize(segmentLength == SMALL_SEGMENT ? 1 << 20 : 18 << 20))
                             .site(new SiteSettings(this == standby, maxLagBytes, historyMs))
                             .siteLink(sitePort, SiteEndpoint.of((this == standby ? primary : standby).address())),
-                    broker -> {});
+                    _ -> {});
         }
 
         String address() {

@@ -133,7 +133,7 @@ class WindowsRulesTest {
 
         // A damaged segment header, so that the repair stages its files.
         List<Path> segments = list(directory.resolve("data/journal"), ".epj");
-        JournalFiles.flip(segments.get(0), 16);
+        JournalFiles.flip(segments.getFirst(), 16);
         run(4, "journal repair @data --to @repaired");
 
         assertTrue(segments.size() > 1, segments::toString);
@@ -178,7 +178,7 @@ class WindowsRulesTest {
             for (Path segment : list(at("source/journal"), ".epj")) {
                 Files.copy(segment, node.journalDraft().resolve(segment.getFileName()));
             }
-            JournalIntegrityCheck.run(node.journalDraft(), length -> {});
+            JournalIntegrityCheck.run(node.journalDraft(), _ -> {});
 
             node.acceptDraft();
         }

@@ -49,7 +49,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Restores backups that were taken while shard 0 was handing a backlog to shard 1. The brokers have no supervisors. */
 @Full
 class HandoverBackupTest {
-    private static final MoveOptions BOUNDED = new MoveOptions(Duration.ofSeconds(60), false, line -> {});
+    private static final MoveOptions BOUNDED = new MoveOptions(Duration.ofSeconds(60), false, _ -> {});
     private static final int LENGTH = 8 * 1024;
     private static final int COUNT = 200;
 
@@ -253,7 +253,7 @@ class HandoverBackupTest {
 
     @Test
     void shouldLoseNothingIfTheSourceIsRestoredAloneAfterTheMove() throws Exception {
-        long restoredCount = backUpAt(Stage.LOCKED).get(0);
+        long restoredCount = backUpAt(Stage.LOCKED).getFirst();
         resume();
 
         restore("backup", "--alone", 0);
@@ -280,7 +280,7 @@ class HandoverBackupTest {
     @Test
     void shouldNotRepeatTheTaskInTheBackupOfShard0() throws Exception {
         try (EponaAdmin admin = EponaAdmin.connect(uri(0))) {
-            MoveOptions dying = new MoveOptions(BOUNDED.timeout(), false, line -> {
+            MoveOptions dying = new MoveOptions(BOUNDED.timeout(), false, _ -> {
                 throw new CancellationException();
             });
             assertThrows(CancellationException.class, () -> admin.shards().cancel(dying));

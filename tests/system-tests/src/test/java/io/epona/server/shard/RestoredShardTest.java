@@ -306,7 +306,7 @@ class RestoredShardTest {
         try (EponaAdmin admin = EponaAdmin.connect(uri(shard) + ALONE)) {
             return PrometheusCollector.of(admin, 0).stream()
                     .filter(metric -> metric.getMetadata().getName().equals("epona_shard_" + name))
-                    .map(metric -> ((GaugeSnapshot) metric).getDataPoints().get(0))
+                    .map(metric -> ((GaugeSnapshot) metric).getDataPoints().getFirst())
                     .findFirst()
                     .orElseThrow()
                     .getValue();
@@ -318,7 +318,7 @@ class RestoredShardTest {
         try (EponaAdmin admin = EponaAdmin.connect(uri(shard) + ALONE)) {
             admin.forEachRow("historyStart", destination, row -> values.add(row.get("completeFromMs")));
         }
-        return (Long) values.get(0);
+        return (Long) values.getFirst();
     }
 
     private void start(int shard, String data) throws Exception {

@@ -180,7 +180,7 @@ class ShardCommandsTest {
         shards.startTwo();
         shards.sendGroups();
         out(0, "subscriptions create desk topic://news");
-        long onFirst = messagesByShard().get(0);
+        long onFirst = messagesByShard().getFirst();
         shards.stop(1);
 
         for (String listing : List.of(
@@ -208,7 +208,7 @@ class ShardCommandsTest {
             assertLine(run.err(), "EPONA-1020");
             assertEquals(List.of(), run.out());
         }
-        assertEquals(onFirst, messagesByShard().get(0));
+        assertEquals(onFirst, messagesByShard().getFirst());
     }
 
     @Test

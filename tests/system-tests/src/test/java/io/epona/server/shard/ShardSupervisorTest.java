@@ -198,7 +198,7 @@ class ShardSupervisorTest {
                 session.createProducer(session.createQueue(queue)).send(session.createMessage());
             }
             // Shard 1 gets the prepare, and nothing from the commit on.
-            proxy.rule((isToBroker, template, frame) ->
+            proxy.rule((_, template, frame) ->
                     requests.addAndGet(template == CompleteBranchDecoder.TEMPLATE_ID ? 1 : 0) > 1 ? 0 : frame.limit());
             try {
                 session.commit();
@@ -275,7 +275,7 @@ class ShardSupervisorTest {
             Session session = connection.createSession();
             AtomicInteger opens = new AtomicInteger();
             // Shard 0 validates the consumer first, and gets the subscription last.
-            proxy.rule((isToBroker, template, frame) ->
+            proxy.rule((_, template, frame) ->
                     opens.addAndGet(template == OpenConsumerDecoder.TEMPLATE_ID ? 1 : 0) > 1 ? 0 : frame.limit());
             assertThrows(
                     JMSException.class,
@@ -341,10 +341,10 @@ class ShardSupervisorTest {
         try (EponaAdmin monitor = EponaAdmin.connect(shards.uri(0), Login.MONITOR.user(), Login.PASSWORD);
                 EponaAdmin operator = EponaAdmin.connect(shards.uri(0), Login.OPERATOR.user(), Login.PASSWORD)) {
             String check = ShardRow.CHECK + "1 " + shards.address(0);
-            assertThrows(JMSSecurityException.class, () -> monitor.forEachRow("shard", check, row -> {}));
+            assertThrows(JMSSecurityException.class, () -> monitor.forEachRow("shard", check, _ -> {}));
             assertThrows(
                     jakarta.jms.IllegalStateException.class,
-                    () -> operator.forEachRow("shard", check + "?tlsTrust=" + LoopbackTls.trust(), row -> {}));
+                    () -> operator.forEachRow("shard", check + "?tlsTrust=" + LoopbackTls.trust(), _ -> {}));
         }
     }
 

@@ -115,7 +115,7 @@ final class SupervisedShards implements AutoCloseable {
     ShardRow report(int shard) {
         try (EponaAdmin admin =
                 EponaAdmin.connect(uri(shard) + "&shardRouting=0", Login.MONITOR.user(), Login.PASSWORD)) {
-            return BrokerReports.list(admin, ReportType.SHARD, "").get(0);
+            return BrokerReports.list(admin, ReportType.SHARD, "").getFirst();
         } catch (JMSException e) {
             throw new AssertionError("shard cannot be read: shard=" + shard, e);
         }

@@ -58,7 +58,7 @@ final class ConfiguredSite implements AutoCloseable {
 
     /** @param value null removes the setting */
     ConfiguredSite set(String key, Object value) {
-        settings.compute(key, (same, former) -> value);
+        settings.compute(key, (_, _) -> value);
         return this;
     }
 
@@ -81,7 +81,7 @@ final class ConfiguredSite implements AutoCloseable {
     }
 
     void start(BrokerBuilder builder) {
-        node = BrokerNode.start(builder, broker -> {});
+        node = BrokerNode.start(builder, _ -> {});
     }
 
     /** As {@code epona run} does. Each supervisor stops with its broker. */

@@ -11,7 +11,7 @@ import java.util.concurrent.Executors;
 
 /** A proxy for a site port, which passes the responses through a fault. Thread-safe. */
 final class FaultyLink implements AutoCloseable {
-    static final ResponseFault NONE = (bytes, length) -> length;
+    static final ResponseFault NONE = (_, length) -> length;
 
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();

@@ -179,7 +179,7 @@ class SiteLinkTest {
     void shouldReportACancelledSwitchoverAndServeAgain() throws Exception {
         startBoth();
         await(east::status, status -> !status.problem().exists());
-        toEast.set((bytes, length) -> east.status().phase().isTransient() ? 0 : length);
+        toEast.set((_, length) -> east.status().phase().isTransient() ? 0 : length);
         try (LedgerLoad load = new LedgerLoad(factory(east, west), "load.")) {
             assertOutcome(1, "switchover was cancelled", west.command("switchover --timeout 90000"));
             toEast.set(FaultyLink.NONE);
@@ -209,7 +209,7 @@ class SiteLinkTest {
         await(() -> east.command("status"), run -> run.toString().contains("lagBytes=0"));
         assertOutcome(2, "requires --force", west.command("promote"));
         assertOutcome(1, "while the primary responds", west.command("promote --force"));
-        toEast.set((bytes, length) -> 0);
+        toEast.set((_, _) -> 0);
         west.awaitProblem("does not respond");
         assertOutcome(1, "without the primary", west.command("switchover"));
 

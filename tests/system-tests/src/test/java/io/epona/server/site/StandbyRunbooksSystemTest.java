@@ -66,7 +66,7 @@ class StandbyRunbooksSystemTest {
         emergency.removeAll(drills);
         // SiteJournalToolsTest runs these.
         emergency.removeAll(ManualBlock.readSection("site-emergency.md", "The loss report"));
-        String rule = emergency.remove(emergency.size() - 1).text();
+        String rule = emergency.removeLast().text();
         blocks.addAll(drills);
         blocks.addAll(emergency);
         blocks.removeIf(output -> "text".equals(output.language()));
@@ -153,7 +153,7 @@ class StandbyRunbooksSystemTest {
                         context.createProducer().send(context.createQueue("orders"), new byte[400_000]);
                         return consumer.receiveBody(byte[].class, 60_000);
                     },
-                    body -> Files.notExists(first));
+                    _ -> Files.notExists(first));
         }
         shell(nextBlock().replace("2026-12-19T10:00:00Z", before.toString())).requireSuccess();
     }

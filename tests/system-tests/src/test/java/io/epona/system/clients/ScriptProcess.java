@@ -22,7 +22,7 @@ public final class ScriptProcess implements AutoCloseable {
     public static boolean succeeds(Path directory, String... command) throws InterruptedException {
         try (ScriptProcess script = new ScriptProcess(directory, List.of(command))) {
             return script.awaitSuccess();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -26,7 +26,7 @@ final class ActiveFaults {
     }
 
     void cut(List<Link> links, long durationMs) throws IOException, InterruptedException {
-        faults.add(new Active(endNs(durationMs), links, List.of(), node -> {}));
+        faults.add(new Active(endNs(durationMs), links, List.of(), _ -> {}));
         updateFirewall();
     }
 

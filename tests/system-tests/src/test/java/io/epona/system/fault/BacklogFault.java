@@ -102,7 +102,7 @@ final class BacklogFault {
 
     private void purge() throws JMSException {
         try (EponaAdmin admin = EponaAdmin.connect(cluster.uri())) {
-            admin.purge(PURGED, "", EponaAdmin.NO_LIMIT, count -> {});
+            admin.purge(PURGED, "", EponaAdmin.NO_LIMIT, _ -> {});
         }
     }
 
@@ -118,7 +118,7 @@ final class BacklogFault {
         fill();
         int resyncs = cluster.countLogged(LEFT_BEHIND);
         long fullPosition = NodeStatus.of(cluster.leader()).logPosition();
-        long fullFreeSpace = Files.getFileStore(bySize.get(0).disk).getUsableSpace();
+        long fullFreeSpace = Files.getFileStore(bySize.getFirst().disk).getUsableSpace();
 
         ClusterNodeProcess killed = cluster.leader();
         killed.kill();

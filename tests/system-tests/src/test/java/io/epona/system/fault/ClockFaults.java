@@ -26,16 +26,16 @@ final class ClockFaults {
     private static void bootAhead(FaultTestCluster rig) throws Exception {
         ClusterNodeProcess node = rig.leader();
         if (node.hasOwnClock()) {
-            inject(rig, node, same -> ProcessFaults.killAll(rig, down -> node.setClock(SHIFT)));
+            inject(rig, node, _ -> ProcessFaults.killAll(rig, _ -> node.setClock(SHIFT)));
         } else {
-            ProcessFaults.killAll(rig, down -> node.note("clock left out, which needs Linux and cc"));
+            ProcessFaults.killAll(rig, _ -> node.note("clock left out, which needs Linux and cc"));
         }
     }
 
     private static void step(FaultTestCluster rig, Duration shift) throws Exception {
         ClusterNodeProcess node = rig.anyNode();
         if (node.hasOwnClock()) {
-            inject(rig, node, same -> node.setClock(shift));
+            inject(rig, node, _ -> node.setClock(shift));
         } else {
             node.note("clock left out, which needs Linux and cc");
         }

@@ -227,7 +227,7 @@ public final class ClusterNodeProcess {
             try (InputStream body = connection.getInputStream()) {
                 return Optional.of(new String(body.readAllBytes(), StandardCharsets.UTF_8));
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

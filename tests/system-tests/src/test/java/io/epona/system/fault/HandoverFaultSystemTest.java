@@ -50,8 +50,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Extended
 class HandoverFaultSystemTest {
-    private static final MoveOptions PATIENT = new MoveOptions(Duration.ofSeconds(90), false, line -> {});
-    private static final MoveOptions IMPATIENT = new MoveOptions(Duration.ofMillis(200), false, line -> {});
+    private static final MoveOptions PATIENT = new MoveOptions(Duration.ofSeconds(90), false, _ -> {});
+    private static final MoveOptions IMPATIENT = new MoveOptions(Duration.ofMillis(200), false, _ -> {});
 
     /** A transfer then has 64 messages, and three fragments. */
     private static final int LENGTH = 8 * 1024;
@@ -133,7 +133,7 @@ class HandoverFaultSystemTest {
             awaitBlocked("disk is full", () -> admin.shards().move(RULE, List.of(1), false, IMPATIENT));
             assertEquals(List.of(isMidTransfer ? "assigned" : "closed"), phases());
             assertEquals(COUNT, admin.queue("orders").messages());
-            admin.purge("filler", "", EponaAdmin.NO_LIMIT, count -> {});
+            admin.purge("filler", "", EponaAdmin.NO_LIMIT, _ -> {});
             admin.shards().resume(PATIENT);
             send(first.uri(), COUNT - 1, COUNT + 1, LENGTH);
 

@@ -65,7 +65,7 @@ final class OverlapPhase {
         String title = "burst " + mode.label();
         FaultLogClock.print(title + ": cycles=" + cycleCount + " leader=" + rig.leader().number);
         try (RoleMonitor roles = new RoleMonitor(rig.cluster.nodes)) {
-            OverlapTotals ofMode = totals.computeIfAbsent(mode, key -> new OverlapTotals());
+            OverlapTotals ofMode = totals.computeIfAbsent(mode, _ -> new OverlapTotals());
             long termsBefore = countTerms();
             AtomicBoolean hasEnded = new AtomicBoolean();
             AtomicLong keptCount = new AtomicLong();

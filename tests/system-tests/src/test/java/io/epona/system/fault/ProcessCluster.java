@@ -202,7 +202,7 @@ public final class ProcessCluster implements AutoCloseable {
     /** Waits until all nodes are leader or follower in one term, and have what the leader had when they first were. */
     public void awaitRejoin() {
         if (!isReplicated()) {
-            leader = nodes.get(0);
+            leader = nodes.getFirst();
             await("the broker is ready", () -> leader.get("/health/ready").isPresent());
             return;
         }
@@ -221,9 +221,9 @@ public final class ProcessCluster implements AutoCloseable {
         if (leaders.size() != 1) {
             return false;
         }
-        leader = nodes.get(statuses.indexOf(leaders.get(0)));
+        leader = nodes.get(statuses.indexOf(leaders.getFirst()));
         return statuses.stream()
-                .allMatch(status -> status.isInClusterOf(leaders.get(0)) && status.logPosition() >= position);
+                .allMatch(status -> status.isInClusterOf(leaders.getFirst()) && status.logPosition() >= position);
     }
 
     private List<NodeStatus> statuses() {

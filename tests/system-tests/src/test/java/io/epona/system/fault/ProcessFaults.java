@@ -23,7 +23,7 @@ final class ProcessFaults {
         return List.of(
                 KILL_LEADER,
                 new Fault("kill-follower", Needs.PROCESSES, rig -> kill(rig, rig.follower())),
-                new Fault("kill-all", Needs.PROCESSES, rig -> killAll(rig, down -> {})),
+                new Fault("kill-all", Needs.PROCESSES, rig -> killAll(rig, _ -> {})),
                 new Fault("terminate", Needs.PROCESSES, ProcessFaults::terminate),
                 new Fault("pause-short", Needs.PROCESSES, ProcessFaults::pauseAroundTimeout),
                 new Fault("pause-leader", Needs.PROCESSES, rig -> pause(rig, rig.leader(), 0)),
@@ -100,10 +100,10 @@ final class ProcessFaults {
             node.pause();
         }
         List<Path> files = FileKind.RAFT_LOG.files(node);
-        long lastFile = FileKind.position(files.get(files.size() - 1));
+        long lastFile = FileKind.position(files.getLast());
         for (ClusterNodeProcess other : rig.cluster.others(node)) {
             rig.cluster.await(other + " has purged its Raft log", () -> {
-                if (FileKind.position(FileKind.RAFT_LOG.files(other).get(0)) > lastFile) {
+                if (FileKind.position(FileKind.RAFT_LOG.files(other).getFirst()) > lastFile) {
                     return true;
                 }
                 rig.traffic.pass(BULK_STEP_MIB);

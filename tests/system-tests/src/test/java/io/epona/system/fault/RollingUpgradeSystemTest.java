@@ -68,7 +68,7 @@ class RollingUpgradeSystemTest {
             loads.add(new LedgerLoad(new EponaConnectionFactory(cluster.uri()), "new."));
             traffic.pass(SNAPSHOT_MIB);
             upgrade(leader, cluster.others(leader));
-            rejectDowngrade(cluster.others(awaitLeader()).get(0));
+            rejectDowngrade(cluster.others(awaitLeader()).getFirst());
             for (LedgerLoad load : loads) {
                 FaultLogClock.print(
                         "ledger balances: longestPauseMs=" + load.takeLongestPauseMs() + " confirmed=" + load.finish());
@@ -156,7 +156,7 @@ class RollingUpgradeSystemTest {
             cluster.nodes.stream().filter(RollingUpgradeSystemTest::isReady).forEach(ready::add);
             return !ready.isEmpty();
         });
-        return ready.get(0);
+        return ready.getFirst();
     }
 
     private static boolean isReady(ClusterNodeProcess node) {

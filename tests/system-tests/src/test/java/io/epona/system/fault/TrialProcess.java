@@ -71,7 +71,7 @@ public final class TrialProcess {
     private static void exitWithParent() {
         try {
             System.in.transferTo(OutputStream.nullOutputStream());
-        } catch (IOException e) {
+        } catch (IOException _) {
             // A broken pipe also means that the parent has gone.
         }
         exit(1);
@@ -112,7 +112,7 @@ public final class TrialProcess {
     /** Kills a trial that hangs, which ends its output. */
     private static String readLine(BufferedReader output, Process process) throws IOException {
         CompletableFuture<Void> line = new CompletableFuture<>();
-        line.orTimeout(MAX_SILENCE_MINUTES, TimeUnit.MINUTES).exceptionally(timeout -> {
+        line.orTimeout(MAX_SILENCE_MINUTES, TimeUnit.MINUTES).exceptionally(_ -> {
             FaultLogClock.print("run hangs and is killed");
             kill(process);
             return null;

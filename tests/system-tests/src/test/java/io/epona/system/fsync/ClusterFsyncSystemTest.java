@@ -79,7 +79,7 @@ class ClusterFsyncSystemTest {
                 .dataDirectory(data(node))
                 .port(port)
                 .journal(config -> config.segmentLength(16 << 20));
-        return BrokerNode.start(broker, new AeronAgreement(settings), serving -> {});
+        return BrokerNode.start(broker, new AeronAgreement(settings), _ -> {});
     }
 
     private static Path data(int node) {
@@ -107,7 +107,7 @@ class ClusterFsyncSystemTest {
     @ParameterizedTest
     @ValueSource(strings = {RAFT_LOG_WRITER, "RecordingLog", "NextJournalSegmentPreparer"})
     void shouldSyncNewFilesAndTheirDirectoriesBeforeTheFirstConfirmation(String writer) {
-        FsyncHistory.Call first = history.calls().get(0);
+        FsyncHistory.Call first = history.calls().getFirst();
         Predicate<FsyncHistory.Operation> isDurable = write -> history.isSynced(write, first)
                 && history.unsyncedDirectories(first, write.path().getParent(), root)
                         .isEmpty();

@@ -57,8 +57,8 @@ final class ConfirmedCalls {
                     "set properties", () -> admin.setQueueProperties("target", false, Map.of("maxDeliveries", "3")));
             recorder.call(
                     "send to a new queue", () -> context.createProducer().send(context.createQueue("source"), "text"));
-            recorder.call("move", () -> admin.move("source", "target", "", 1, count -> {}));
-            recorder.call("purge", () -> admin.purge("target", "", 1, count -> {}));
+            recorder.call("move", () -> admin.move("source", "target", "", 1, _ -> {}));
+            recorder.call("purge", () -> admin.purge("target", "", 1, _ -> {}));
             recorder.call("delete a queue", () -> admin.deleteQueue("target", false));
         }
     }

@@ -83,7 +83,7 @@ class FsyncBeforeConfirmationTest {
                 "confirmed without an fsync");
         assertEquals(
                 List.of(),
-                history.unsyncedDirectories(history.calls().get(0), journal, root),
+                history.unsyncedDirectories(history.calls().getFirst(), journal, root),
                 "directories are not synced");
     }
 }

@@ -52,7 +52,7 @@ public final class ClassLoaderSample implements BiConsumer<String, Runnable> {
 
     private void work(String uri, Runnable whileConnected) throws Exception {
         try (JMSContext context = new EponaConnectionFactory(uri).createContext()) {
-            context.setExceptionListener(e -> OWN.set(this));
+            context.setExceptionListener(_ -> OWN.set(this));
             Queue queue = context.createTemporaryQueue();
             // Back-to-back calls make this thread run the event loop.
             for (int i = 0; i < 100; i++) {
@@ -63,7 +63,7 @@ public final class ClassLoaderSample implements BiConsumer<String, Runnable> {
                 consumer.receiveBody(String.class, 10_000);
             }
             CountDownLatch latch = new CountDownLatch(2);
-            consumer.setMessageListener(message -> {
+            consumer.setMessageListener(_ -> {
                 OWN.set(this);
                 latch.countDown();
             });
@@ -112,7 +112,7 @@ public final class ClassLoaderSample implements BiConsumer<String, Runnable> {
                 JMSContext context =
                         new EponaConnectionFactory(uri).with(runtime).createContext();
                 JMSConsumer consumer = context.createConsumer(context.createTemporaryQueue());
-                consumer.setMessageListener(message -> {});
+                consumer.setMessageListener(_ -> {});
                 XAJMSContext branch =
                         new EponaXAConnectionFactory(uri).with(runtime).createXAContext();
                 branch.getXAResource().start(newXid(), XAResource.TMNOFLAGS);

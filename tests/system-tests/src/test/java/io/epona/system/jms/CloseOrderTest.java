@@ -291,7 +291,7 @@ class CloseOrderTest extends JmsTest {
             assertNotNull(receive.call());
         } else if (usage != Usage.IDLE) {
             CountDownLatch called = new CountDownLatch(usage == Usage.LISTENED ? 1 : 0);
-            setter.set(message -> called.countDown());
+            setter.set(_ -> called.countDown());
             assertTrue(called.await(TIMEOUT_MS, TimeUnit.MILLISECONDS));
         }
     }
@@ -299,7 +299,7 @@ class CloseOrderTest extends JmsTest {
     private static void closeInEveryOrder(Callable<Map<String, AutoCloseable>> opener) throws Exception {
         Map<String, AutoCloseable> objects = new TreeMap<>(opener.call());
         List<List<String>> orders = permutations(List.copyOf(objects.keySet()));
-        close(objects, orders.get(0));
+        close(objects, orders.getFirst());
         for (List<String> order : orders.subList(1, orders.size())) {
             close(opener.call(), order);
         }
@@ -348,7 +348,7 @@ class CloseOrderTest extends JmsTest {
         List<AutoCloseable> pending = new ArrayList<>(List.of(step));
         return () -> {
             if (!pending.isEmpty()) {
-                pending.remove(0).close();
+                pending.removeFirst().close();
             }
         };
     }

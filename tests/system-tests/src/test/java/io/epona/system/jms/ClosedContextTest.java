@@ -95,7 +95,7 @@ class ClosedContextTest extends JmsTest {
             for (int i = 0; i < 2; i++) {
                 Session other = sessions.get(1 - i);
                 Queue queue = sending.createQueue("circle-" + i);
-                sessions.get(i).createConsumer(queue).setMessageListener(message -> {
+                sessions.get(i).createConsumer(queue).setMessageListener(_ -> {
                     try {
                         both.await();
                         other.close();

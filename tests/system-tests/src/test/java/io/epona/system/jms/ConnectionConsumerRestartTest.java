@@ -120,7 +120,7 @@ class ConnectionConsumerRestartTest extends JmsTest {
             })
     void shouldResumeLoadsOverARestartExactlyOnce(int mode) throws Exception {
         CountDownLatch toHear = new CountDownLatch(20);
-        MessageListener before = message -> {
+        MessageListener before = _ -> {
             toHear.countDown();
             if (toHear.getCount() == 0) {
                 awaitRestart();
@@ -154,7 +154,7 @@ class ConnectionConsumerRestartTest extends JmsTest {
                 Session.DUPS_OK_ACKNOWLEDGE
             })
     void shouldContinueAcrossRestartsWhileListenersRun(int mode) throws Exception {
-        try (TestServerSessionPool pool = replyingPool(mode, message -> {})) {
+        try (TestServerSessionPool pool = replyingPool(mode, _ -> {})) {
             connection.createConnectionConsumer(connection.createSession().createQueue("in"), null, pool, LOAD_LIMIT);
             List<String> texts = new ArrayList<>(receive(20));
             restartBroker();

@@ -410,7 +410,7 @@ class ConnectionConsumerTest extends JmsTest {
                 sending.createProducer(topic).send(sending.createTextMessage("one"));
                 assertEquals("one", nextHeard());
                 consumer.close();
-                messages.get(0).acknowledge();
+                messages.getFirst().acknowledge();
                 session.recover();
                 session.close();
             }
@@ -454,7 +454,7 @@ class ConnectionConsumerTest extends JmsTest {
         BlockingQueue<Class<?>> refusals = new LinkedBlockingQueue<>();
         try (Connection connection = connect()) {
             Session session = connection.createSession();
-            session.setMessageListener(message -> {
+            session.setMessageListener(_ -> {
                 refusals.add(assertThrows(JMSException.class, session::close).getClass());
                 refusals.add(assertThrows(JMSException.class, connection::stop).getClass());
                 refusals.add(assertThrows(JMSException.class, connection::close).getClass());

@@ -9,7 +9,7 @@ final class ForeignObjectFactory {
 
     static <T> T of(Class<T> type, T own) {
         return type.cast(Proxy.newProxyInstance(
-                ForeignObjectFactory.class.getClassLoader(), new Class<?>[] {type}, (proxy, method, args) -> {
+                ForeignObjectFactory.class.getClassLoader(), new Class<?>[] {type}, (_, method, args) -> {
                     try {
                         return method.invoke(own, args);
                     } catch (InvocationTargetException e) {

@@ -142,7 +142,7 @@ class ForeignObjectsTest extends JmsTest {
     private TextMessage failing(String suffix, Throwable failure) throws JMSException {
         TextMessage own = session.createTextMessage("x");
         return (TextMessage) java.lang.reflect.Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {TextMessage.class}, (proxy, method, args) -> {
+                getClass().getClassLoader(), new Class<?>[] {TextMessage.class}, (_, method, args) -> {
                     if (method.getName().endsWith(suffix)) {
                         throw failure;
                     }
@@ -182,7 +182,7 @@ class ForeignObjectsTest extends JmsTest {
         TextMessage foreign = (TextMessage) java.lang.reflect.Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {TextMessage.class},
-                (proxy, method, args) ->
+                (_, method, args) ->
                         method.getName().equals("getJMSReplyTo") ? foreignQueue : method.invoke(own, args));
         producer.send(foreign);
         assertNull(consumer.receive(TIMEOUT_MS).getJMSReplyTo());

@@ -136,7 +136,7 @@ class LogAppenderTest extends JmsTest {
                     + Thread.getAllStackTraces().keySet().stream()
                             .anyMatch(thread -> thread.getName().equals("epona-log")));
 
-            attach(root, event -> new Semaphore(0).acquireUninterruptibly());
+            attach(root, _ -> new Semaphore(0).acquireUninterruptibly());
             SecurityAuditLog.log("first", "ops", "here");
             SecurityAuditLog.log("second", "ops", "here");
             System.exit(0);

@@ -456,9 +456,7 @@ class ReclaimTest {
             MessageProducer producer = session.createProducer(session.createQueue("passing"));
             Semaphore received = new Semaphore(0);
             Session listening = connection.createSession(Session.AUTO_ACKNOWLEDGE);
-            listening
-                    .createConsumer(listening.createQueue("passing"))
-                    .setMessageListener(message -> received.release());
+            listening.createConsumer(listening.createQueue("passing")).setMessageListener(_ -> received.release());
             try (EponaAdmin admin = EponaAdmin.connect(broker.vmUri())) {
                 for (int i = 0; i < 20; i++) {
                     for (int id = 0; id < 20; id++) {

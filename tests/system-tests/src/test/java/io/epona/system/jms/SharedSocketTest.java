@@ -187,7 +187,7 @@ class SharedSocketTest extends JmsTest {
         Semaphore passed = new Semaphore(0);
         for (int i = 0; i < CONNECTIONS; i++) {
             Session session = connect(null, "").createSession();
-            session.createConsumer(session.createQueue("q" + i)).setMessageListener(message -> {
+            session.createConsumer(session.createQueue("q" + i)).setMessageListener(_ -> {
                 try {
                     barrier.await(30, TimeUnit.SECONDS);
                     passed.release();

@@ -187,7 +187,7 @@ class TemporaryDestinationTest extends JmsTest {
             assertTrue(System.nanoTime() < deadlineNs, "temporary destination is still there");
             try {
                 producer.send(session.createMessage());
-            } catch (InvalidDestinationException e) {
+            } catch (InvalidDestinationException _) {
                 isGone = true;
             }
         }

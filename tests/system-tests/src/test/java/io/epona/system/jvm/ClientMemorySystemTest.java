@@ -83,7 +83,7 @@ class ClientMemorySystemTest {
     /** Its arguments are the URIs of a slow and a fast link to one broker. */
     static final class Application implements CompletionListener {
         public static void main(String[] uris) throws Exception {
-            Thread.setDefaultUncaughtExceptionHandler((thread, e) -> exit(e));
+            Thread.setDefaultUncaughtExceptionHandler((_, e) -> exit(e));
             JMSContext slow = new EponaConnectionFactory(uris[0]).createContext();
             JMSContext fast = new EponaConnectionFactory(uris[1]).createContext();
             List<JMSContext> senders = new ArrayList<>();

@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
 
 /** Performs the model's administrative operations through {@link EponaAdmin}. */
 final class JmsAdmin implements AdminDriver {
-    private static final LongConsumer NO_PROGRESS = count -> {};
+    private static final LongConsumer NO_PROGRESS = _ -> {};
     private static final long CATCH_UP_NS = TimeUnit.SECONDS.toNanos(30);
 
     /** Never due during a trial, unless that is at midnight before a leap day. */

@@ -118,7 +118,7 @@ final class JmsApplication implements AutoCloseable {
     void roundTrip() throws JMSException {
         try (Session session = connection.createSession()) {
             session.unsubscribe("round-trip");
-        } catch (InvalidDestinationException expected) {
+        } catch (InvalidDestinationException _) {
             // That is the response, unless the request was repeated after a crash.
         }
     }

@@ -26,7 +26,7 @@ final class ProcessBroker implements ModelBroker {
     /** A start takes a second, so most crash opportunities are skipped. */
     private static final int CRASH_ONE_IN = 10;
 
-    private static final Consumer<Path> LEAVE_DATA = data -> {};
+    private static final Consumer<Path> LEAVE_DATA = _ -> {};
 
     private final Path config;
     private final Consumer<Path> whileStopped;

@@ -96,7 +96,7 @@ public final class ProcessDriver implements BrokerDriver, FaultDriver {
     }
 
     private long status(String column) {
-        return (Long) admin.rows("status", "").get(0).get(column);
+        return (Long) admin.rows("status", "").getFirst().get(column);
     }
 
     @Override

@@ -38,12 +38,12 @@ final class TwoShards implements ModelBroker {
 
     @Override
     public boolean isSecured() {
-        return shards.get(0).isSecured();
+        return shards.getFirst().isSecured();
     }
 
     @Override
     public boolean takesCrash(Random chance) {
-        return shards.get(0).takesCrash(chance);
+        return shards.getFirst().takesCrash(chance);
     }
 
     /**

@@ -52,7 +52,7 @@ final class Deployment implements AutoCloseable {
         admin = EponaAdmin.connect(broker().uri(), ADMIN, PASSWORD);
         jms = new EponaConnectionFactory(broker().uri(), ADMIN, PASSWORD).createContext();
         proxy = new FrameProxy(URI.create(broker().uri()).getPort());
-        proxy.rule((isToBroker, template, frame) -> {
+        proxy.rule((_, template, frame) -> {
             seenFrames.add(template);
             return frame.limit();
         });

@@ -135,7 +135,7 @@ class PermissionTableTest {
                 broker.setRules(scene.fill(rules));
             }
 
-            ProbeClient.Result result = new ProbeClient(brokers.get(0), user).perform(probe.kind(), arguments);
+            ProbeClient.Result result = new ProbeClient(brokers.getFirst(), user).perform(probe.kind(), arguments);
 
             // A commit reports a denied send as the reason for its rollback.
             boolean isRejected = result.text().contains(ErrorCode.NOT_AUTHORIZED.label())

@@ -153,7 +153,7 @@ record ProbeClient(Deployment deployment, String user) {
 
     private String checked(String[] words) throws JMSException {
         CheckSettings settings = CheckSettings.of(deployment.uri(), words[1]).as(user, Deployment.PASSWORD);
-        TransactionChecker checker = "checker".equals(words[0]) ? id -> TransactionChecker.Outcome.UNKNOWN : null;
+        TransactionChecker checker = "checker".equals(words[0]) ? _ -> TransactionChecker.Outcome.UNKNOWN : null;
         try (CheckedTransactions transactions = CheckedTransactions.open(settings, checker)) {
             transactions
                     .prepare(words[1], session -> {

@@ -110,7 +110,7 @@ class SafeDefaultsTest {
 
         assertUnreadable("shop", "DLQ.payroll");
         assertThrows(
-                JMSSecurityException.class, () -> shop.move("DLQ.payroll", "orders", "", EponaAdmin.NO_LIMIT, n -> {}));
+                JMSSecurityException.class, () -> shop.move("DLQ.payroll", "orders", "", EponaAdmin.NO_LIMIT, _ -> {}));
         assertThrows(
                 JMSSecurityException.class,
                 () -> shop.setQueueProperties("DLQ.payroll", false, Map.of("deadLetterQueue", "orders")));

@@ -55,7 +55,7 @@ final class Client {
     /** Throws if it has seen an exception. */
     void check() {
         if (end.isCompletedExceptionally()) {
-            Throwable cause = end.handle((result, failure) -> failure).join();
+            Throwable cause = end.handle((_, failure) -> failure).join();
             throw new AssertionError("client has failed: name=" + name + " cause=" + cause, cause);
         }
     }

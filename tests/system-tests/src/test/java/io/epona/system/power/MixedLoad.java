@@ -117,7 +117,7 @@ final class MixedLoad {
         XAConnection connection = factory.createXAConnection();
         TransactedSender sender =
                 new TransactedSender(connection, ledger.sentTransaction(), targets, maxLength, pauseMs, random());
-        startSender(targets.get(0).destination() + "-sender", connection, sender);
+        startSender(targets.getFirst().destination() + "-sender", connection, sender);
     }
 
     private void startPlainSender(SentMessages marked, SentMessages bulk) throws JMSException {

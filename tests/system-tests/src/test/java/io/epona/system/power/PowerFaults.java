@@ -134,7 +134,7 @@ final class PowerFaults {
         writes.failRaftLog(List.of(struck));
         load.awaitRejoin();
         // On a busy machine, an election may have intervened.
-        Machine lost = leader().equals(struck) ? others(struck).get(0) : leader();
+        Machine lost = leader().equals(struck) ? others(struck).getFirst() : leader();
         List<Machine> quorum = List.of(lost, struck);
         all.stream()
                 .filter(machine -> !quorum.contains(machine))

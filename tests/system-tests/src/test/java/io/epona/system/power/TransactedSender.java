@@ -60,7 +60,7 @@ final class TransactedSender implements Client.Step {
         try {
             session.commit();
             return true;
-        } catch (TransactionRolledBackException e) {
+        } catch (TransactionRolledBackException _) {
             return false;
         }
     }

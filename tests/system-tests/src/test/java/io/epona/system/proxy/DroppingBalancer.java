@@ -34,7 +34,7 @@ public final class DroppingBalancer implements AutoCloseable {
                 () -> {
                     try {
                         task.run();
-                    } catch (IOException e) {
+                    } catch (IOException _) {
                         // A socket was closed, which ends the task.
                     }
                 },

@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class FrameProxy implements AutoCloseable {
     /** Lets everything pass. */
-    public static final Rule ALL = (isToBroker, template, frame) -> frame.limit();
+    public static final Rule ALL = (_, _, frame) -> frame.limit();
 
     private static final int TEMPLATE_OFFSET = Protocol.LENGTH_PREFIX + Short.BYTES;
 
@@ -90,7 +90,7 @@ public final class FrameProxy implements AutoCloseable {
         while (!isClosed) {
             try {
                 connect(server.accept());
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // The proxy has been closed, which ends the loop, or the broker is currently down.
                 continue;
             }
@@ -133,7 +133,7 @@ public final class FrameProxy implements AutoCloseable {
                 to.getOutputStream().write(frame.array(), 0, length);
                 isWhole = length == frame.limit();
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // One side has closed, so close the other as well.
             isClosed |= server.isClosed();
         } finally {

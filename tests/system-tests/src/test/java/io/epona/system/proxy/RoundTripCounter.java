@@ -57,7 +57,7 @@ public final class RoundTripCounter implements AutoCloseable {
         try {
             client.getInputStream().transferTo(broker.getOutputStream());
             return false;
-        } catch (SocketTimeoutException silence) {
+        } catch (SocketTimeoutException _) {
             return true;
         }
     }

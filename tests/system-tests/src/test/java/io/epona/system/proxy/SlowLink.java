@@ -40,7 +40,7 @@ public final class SlowLink implements AutoCloseable {
                 () -> {
                     try (target) {
                         work.run();
-                    } catch (IOException e) {
+                    } catch (IOException _) {
                         // One side has closed.
                         return;
                     }

@@ -191,7 +191,7 @@ public final class ReleasedData {
             assertEquals(texts("large", LARGE_COUNT), bodies(context, "large", LARGE_COUNT));
             assertEquals(List.of("poison"), bodies(context, "DLQ.poison", 1));
             assertEquals(List.of("history 2"), bodies(context, "history", 1));
-            assertEquals(2, receive(context, "returned", 1).get(0).getIntProperty("JMSXDeliveryCount"));
+            assertEquals(2, receive(context, "returned", 1).getFirst().getIntProperty("JMSXDeliveryCount"));
             assertEquals(
                     IntStream.range(0, FILLER_COUNT)
                             .mapToObj(ReleasedDataWriter::filler)
@@ -240,7 +240,7 @@ public final class ReleasedData {
                 JMSContext context = new EponaConnectionFactory(uri).createContext()) {
             admin.forEachRow("schedules", "", schedules::add);
             admin.createQueue("again");
-            admin.replay(Replay.ofQueue("history", Instant.EPOCH).into("again"), count -> {});
+            admin.replay(Replay.ofQueue("history", Instant.EPOCH).into("again"), _ -> {});
             assertEquals(texts("history", 3), bodies(context, "again", 3));
         }
         assertEquals(

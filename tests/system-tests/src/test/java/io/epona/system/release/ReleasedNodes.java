@@ -82,7 +82,7 @@ final class ReleasedNodes {
 
     /** @param arguments the scenario's class, the archive's name, and the directory with its files */
     public static void main(String[] arguments) throws Exception {
-        Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+        Thread.setDefaultUncaughtExceptionHandler((_, failure) -> {
             LoggerFactory.getLogger(ReleasedNodes.class).error("scenario failed", failure);
             Runtime.getRuntime().halt(1);
         });
@@ -133,8 +133,8 @@ final class ReleasedNodes {
         BrokerBuilder builder = BrokerConfigurer.builder(configuration);
         return add(
                 configuration.has(ConfigKey.CLUSTER_MEMBERS)
-                        ? ClusterNodeConfigurer.start(configuration, builder, broker -> {})
-                        : BrokerNode.start(builder, broker -> {}));
+                        ? ClusterNodeConfigurer.start(configuration, builder, _ -> {})
+                        : BrokerNode.start(builder, _ -> {}));
     }
 
     BrokerNode startSupervised(int node, String... settings) throws IOException, ConfigException {

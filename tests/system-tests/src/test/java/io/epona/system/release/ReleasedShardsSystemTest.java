@@ -180,7 +180,7 @@ class ReleasedShardsSystemTest {
         Path backup = nodes.file("backup" + format);
         assertEquals(
                 "epona-backup " + format,
-                Files.readAllLines(backup.resolve("backup.manifest")).get(0));
+                Files.readAllLines(backup.resolve("backup.manifest")).getFirst());
         for (int shard = 0; shard < 2; shard++) {
             assertSucceeds(
                     "restore",

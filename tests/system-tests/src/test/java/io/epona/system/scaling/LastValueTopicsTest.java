@@ -99,13 +99,13 @@ class LastValueTopicsTest extends JmsTest {
     void shouldRejectACommitWhoseTopicsOrKeysDoNotFit() throws Exception {
         try (ScalingClient client = populate()) {
             JMSException topics =
-                    assertThrows(JMSException.class, () -> commit(client, TOPICS / 2, i -> "prices." + i, i -> "A"));
+                    assertThrows(JMSException.class, () -> commit(client, TOPICS / 2, i -> "prices." + i, _ -> "A"));
             JMSException keys =
-                    assertThrows(JMSException.class, () -> commit(client, 200, i -> "prices.0", i -> "S" + i));
+                    assertThrows(JMSException.class, () -> commit(client, 200, _ -> "prices.0", i -> "S" + i));
 
             assertTrue(topics.getMessage().contains("heap budget is exhausted"), topics::getMessage);
             assertTrue(keys.getMessage().contains("heap budget is exhausted"), keys::getMessage);
-            commit(client, 1, i -> "prices.0", i -> "A");
+            commit(client, 1, _ -> "prices.0", _ -> "A");
             assertEquals(List.of(0), drain(client, 0, 1));
         }
     }
@@ -113,7 +113,7 @@ class LastValueTopicsTest extends JmsTest {
     @Test
     void shouldChargeARepeatedKeyOnce() throws Exception {
         try (ScalingClient client = populate()) {
-            commit(client, 200, i -> "prices.0", i -> "S" + i % 2);
+            commit(client, 200, _ -> "prices.0", i -> "S" + i % 2);
 
             assertEquals(List.of(198, 199), drain(client, 0, 2));
         }
@@ -122,10 +122,10 @@ class LastValueTopicsTest extends JmsTest {
     @Test
     void shouldNotChargeKeysThatTheSubscriptionsHave() throws Exception {
         try (ScalingClient client = populate()) {
-            commit(client, 90, i -> "prices.0", i -> "S" + i);
+            commit(client, 90, _ -> "prices.0", i -> "S" + i);
             assertTrue(ConditionPoller.await(() -> usedBytes(client) < BUDGET * 4L / 5, TIMEOUT_MS));
 
-            commit(client, 90, i -> "prices.0", i -> "S" + (89 - i));
+            commit(client, 90, _ -> "prices.0", i -> "S" + (89 - i));
 
             assertEquals(IntStream.range(0, 90).boxed().toList(), drain(client, 0, 90));
         }
@@ -135,7 +135,7 @@ class LastValueTopicsTest extends JmsTest {
     void shouldKeepNothingForAPairOfTopicAndSubscriptionOnceItsMessagesAreConsumed() throws Exception {
         try (ScalingClient client = populate()) {
             long before = usedBytes(client);
-            commit(client, 30, i -> "prices." + i, i -> "A");
+            commit(client, 30, i -> "prices." + i, _ -> "A");
 
             for (int i = 0; i < SUBSCRIPTIONS; i++) {
                 drain(client, i, 30);
@@ -149,7 +149,7 @@ class LastValueTopicsTest extends JmsTest {
     void shouldChargeACommitForSubscriptionsThatFollowItsSends() throws Exception {
         try (ScalingClient client = new ScalingClient(uri())) {
             setKeys(client);
-            send(client, TOPICS, i -> "prices." + i, i -> "A");
+            send(client, TOPICS, i -> "prices." + i, _ -> "A");
             subscribe(client);
 
             JMSException rejection = assertThrows(JMSException.class, client.session::commit);
@@ -162,10 +162,10 @@ class LastValueTopicsTest extends JmsTest {
     void shouldNotChargeTheSendsThatFollowNewSubscriptionsTwice() throws Exception {
         try (ScalingClient client = new ScalingClient(uri())) {
             setKeys(client);
-            send(client, 1, i -> "prices.0", i -> "A");
+            send(client, 1, _ -> "prices.0", _ -> "A");
             subscribe(client);
 
-            commit(client, 200, i -> "prices.0", i -> "A");
+            commit(client, 200, _ -> "prices.0", _ -> "A");
 
             assertEquals(List.of(199), drain(client, 0, 1));
         }
@@ -175,7 +175,7 @@ class LastValueTopicsTest extends JmsTest {
     void shouldChargeACommitForKeysThatAreSetAfterItsSends() throws Exception {
         try (ScalingClient client = new ScalingClient(uri())) {
             subscribe(client);
-            send(client, TOPICS, i -> "prices." + i, i -> "A");
+            send(client, TOPICS, i -> "prices." + i, _ -> "A");
             // A request of the same session, so that the broker has received the sends.
             client.subscribe("other", "other", null);
             setKeys(client);
@@ -191,7 +191,7 @@ class LastValueTopicsTest extends JmsTest {
         budget = 12 * BUDGET;
         restartBroker();
         try (ScalingClient client = populate()) {
-            commit(client, 2_400, i -> "prices.0", i -> "S" + i % 800);
+            commit(client, 2_400, _ -> "prices.0", i -> "S" + i % 800);
 
             assertEquals(IntStream.range(1_600, 2_400).boxed().toList(), drain(client, 0, 800));
         }

@@ -17,7 +17,7 @@ enum Population {
     DURABLE_SUBSCRIPTIONS((client, i) -> client.subscribe("prices.#", "desk" + i, "desk = 'd" + i + "'")),
     SUBSCRIBERS((client, i) -> client.listen(client.topic("prices.*"), "desk = 's" + i + "'")),
     SELECTORS((client, i) -> client.listen(client.queue("stores"), "store = 's" + i + "'")),
-    REJECTED_MESSAGES((client, i) -> client.send(client.queue("parcels"), "size", "small")),
+    REJECTED_MESSAGES((client, _) -> client.send(client.queue("parcels"), "size", "small")),
     GROUPS((client, i) -> client.holdGroup("g" + i)),
     QUEUES((client, i) -> client.send(client.queue("orders." + i))),
     ROUTES((client, i) -> client.admin.setTopicProperties(

@@ -55,38 +55,38 @@ class ScalingTest {
     private record Operation(String name, Growth growth, Population.Step step) {}
 
     private static final List<Operation> OPERATIONS = List.of(
-            constant("publish", (client, i) -> client.send(client.topic("prices.1"), "desk", "d1")),
+            constant("publish", (client, _) -> client.send(client.topic("prices.1"), "desk", "d1")),
             constant("publish to a new topic", (client, i) -> client.send(client.topic("prices.new" + i))),
-            constant("publish after a subscription has changed", (client, i) -> {
+            constant("publish after a subscription has changed", (client, _) -> {
                 client.session
                         .createConsumer(client.topic("prices.#"), "desk = 'x'")
                         .close();
                 client.send(client.topic("prices.2"));
             }),
-            constant("subscribe and unsubscribe", (client, i) -> {
+            constant("subscribe and unsubscribe", (client, _) -> {
                 client.subscribe("prices.#", "brief", "desk = 'x'");
                 client.session.unsubscribe("brief");
             }),
             constant(
-                    "send to one of many selectors", (client, i) -> client.send(client.queue("stores"), "store", "s1")),
-            constant("receive with a selector that has no index", (client, i) -> {
+                    "send to one of many selectors", (client, _) -> client.send(client.queue("stores"), "store", "s1")),
+            constant("receive with a selector that has no index", (client, _) -> {
                 client.send(client.queue("parcels"), "size", "large");
                 client.receive(client.queue("parcels"), "size LIKE 'l%'");
             }),
-            constant("create and delete a queue", (client, i) -> {
+            constant("create and delete a queue", (client, _) -> {
                 client.send(client.queue("brief"));
                 client.admin.deleteQueue("brief", true);
             }),
-            constant("look up a queue", (client, i) -> assertNotNull(client.admin.queue("orders.1"))),
-            constant("look up a topic", (client, i) -> assertNotNull(client.admin.topic("capped.1"))),
-            constant("list a few destinations", (client, i) -> client.admin.destinations("capped.1.#")),
-            constant("list the subscriptions of a topic", (client, i) -> client.admin.subscriptions("capped.1")),
+            constant("look up a queue", (client, _) -> assertNotNull(client.admin.queue("orders.1"))),
+            constant("look up a topic", (client, _) -> assertNotNull(client.admin.topic("capped.1"))),
+            constant("list a few destinations", (client, _) -> client.admin.destinations("capped.1.#")),
+            constant("list the subscriptions of a topic", (client, _) -> client.admin.subscriptions("capped.1")),
             // A page adds up the subscriptions of each wildcard that its rows match.
-            linear("look up a wildcard", (client, i) -> assertNotNull(client.admin.topic("prices.#"))),
-            linear("list the queues", (client, i) -> client.admin.destinations("orders.*")),
-            linear("scrape the destinations", (client, i) -> client.admin.forEachRow("destinations", "", row -> {})),
-            linear("scrape the subscriptions", (client, i) -> client.admin.forEachRow("subscriptions", "", row -> {})),
-            linear("read the status", (client, i) -> client.admin.forEachRow("status", "", row -> {})));
+            linear("look up a wildcard", (client, _) -> assertNotNull(client.admin.topic("prices.#"))),
+            linear("list the queues", (client, _) -> client.admin.destinations("orders.*")),
+            linear("scrape the destinations", (client, _) -> client.admin.forEachRow("destinations", "", _ -> {})),
+            linear("scrape the subscriptions", (client, _) -> client.admin.forEachRow("subscriptions", "", _ -> {})),
+            linear("read the status", (client, _) -> client.admin.forEachRow("status", "", _ -> {})));
 
     private final CountingClassLoader loader = new CountingClassLoader();
 
@@ -177,7 +177,7 @@ class ScalingTest {
             Map<String, Work> works = new LinkedHashMap<>();
             for (String queue : List.of("replies", "jobs", "other")) {
                 String selector = queue.equals("replies") ? "id = 'new'" : null;
-                Population.Step open = (own, i) -> own.listen(own.queue(queue), selector);
+                Population.Step open = (own, _) -> own.listen(own.queue(queue), selector);
                 works.put("open a consumer of " + queue, measure(WorkCounter::total, Growth.CONSTANT, client, 0, open));
             }
             return works;

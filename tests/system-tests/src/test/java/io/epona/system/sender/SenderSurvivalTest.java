@@ -57,7 +57,7 @@ class SenderSurvivalTest extends VerifyingBrokerTest {
         admin.createQueue("retried");
         connect("alice").createProducer().send(ORDERS, "text").setTimeToLive(1).send(BILLS, "text");
 
-        admin.replay(Replay.ofQueue("orders", Instant.EPOCH).into("again"), total -> {});
+        admin.replay(Replay.ofQueue("orders", Instant.EPOCH).into("again"), _ -> {});
         JMSContext failing = connect("bob", "", JMSContext.SESSION_TRANSACTED);
         for (String queue : List.of("orders", "DLQ.orders")) {
             try (JMSConsumer consumer = failing.createConsumer(failing.createQueue(queue))) {
@@ -119,7 +119,7 @@ class SenderSurvivalTest extends VerifyingBrokerTest {
             try {
                 producer.send(ORDERS, new byte[length]);
                 return new byte[length];
-            } catch (ResourceAllocationRuntimeException e) {
+            } catch (ResourceAllocationRuntimeException _) {
                 length--;
             }
         }

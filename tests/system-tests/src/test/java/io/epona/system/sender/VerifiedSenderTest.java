@@ -55,7 +55,7 @@ class VerifiedSenderTest extends VerifyingBrokerTest {
     /** A session for bob, whose client does not learn that the broker verifies senders. */
     private Session unawareSession() throws Exception {
         FrameProxy proxy = closedLater(new FrameProxy(broker.port()));
-        proxy.rule((isToBroker, template, frame) -> {
+        proxy.rule((_, template, frame) -> {
             if (template == WelcomeDecoder.TEMPLATE_ID) {
                 int body = Protocol.LENGTH_PREFIX + Protocol.HEADER_LENGTH;
                 frame.put(body + WelcomeDecoder.verifiesSenderEncodingOffset(), (byte) 0);

@@ -91,14 +91,14 @@ class AmqpEnvelopeTest {
             client.send("orders", join(DURABLE, BARE));
             assertTrue(assertArrives(client, "audit", BARE).contains("x-opt-JMS_Epona_RoutedFrom"));
 
-            admin.replay(Replay.ofQueue("orders", Instant.EPOCH).into("again"), total -> {});
+            admin.replay(Replay.ofQueue("orders", Instant.EPOCH).into("again"), _ -> {});
             assertTrue(assertArrives(client, "again", BARE).contains("x-opt-JMS_Epona_Replayed"));
 
             client.receive("orders", new Rejected());
             client.receive("DLQ.orders", Released.getInstance());
             assertEquals(
                     1,
-                    admin.returnDeadLetters("DLQ.orders", "", EponaAdmin.NO_LIMIT, total -> {})
+                    admin.returnDeadLetters("DLQ.orders", "", EponaAdmin.NO_LIMIT, _ -> {})
                             .count());
             assertTrue(assertArrives(client, "orders", BARE).contains("x-opt-JMS_Epona_DeadLetterCause"));
         }
@@ -133,7 +133,7 @@ class AmqpEnvelopeTest {
         run("journal", "export", directory.resolve("data"), "--file", export);
         run("journal", "import", directory.resolve("imported"), "--file", export);
 
-        assertEquals(header(5), Files.readAllLines(export).get(0));
+        assertEquals(header(5), Files.readAllLines(export).getFirst());
         assertTrue(Files.readString(export).contains("\"properties\":{\"a-b\":{\"short\":255}},\"envelope\":"));
         for (String name : List.of("data", "restored", "imported")) {
             try (EponaBroker broker = start(name);

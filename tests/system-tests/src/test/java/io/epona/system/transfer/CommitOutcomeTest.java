@@ -106,7 +106,7 @@ class CommitOutcomeTest {
                 Session session = connection.createSession(true, Session.SESSION_TRANSACTED)) {
             session.createProducer(session.createQueue("orders")).send(session.createMessage());
             CountDownLatch failed = new CountDownLatch(1);
-            connection.setExceptionListener(failure -> failed.countDown());
+            connection.setExceptionListener(_ -> failed.countDown());
             proxy.close();
             assertTrue(failed.await(60, TimeUnit.SECONDS));
             assertCode(CONNECT_FAILED, session);
@@ -144,7 +144,7 @@ class CommitOutcomeTest {
             }
             try {
                 released.await();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
             return 0;

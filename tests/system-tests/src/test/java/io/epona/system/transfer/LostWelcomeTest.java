@@ -53,7 +53,7 @@ class LostWelcomeTest {
             ConditionPoller.expect("grace period has ended", () -> !isKnown(broker, "subscriber"), TIMEOUT_MS);
             AtomicBoolean isLost = new AtomicBoolean();
 
-            proxy.rule((isToBroker, template, frame) ->
+            proxy.rule((_, template, frame) ->
                     template == WelcomeDecoder.TEMPLATE_ID && isLost.compareAndSet(false, true) ? 0 : frame.limit());
             proxy.leadTo(broker.port());
 

@@ -61,9 +61,9 @@ final class RawAmqpClient implements AutoCloseable {
                 .deliveryReadHandler(read::add)
                 .open()
                 .addCredit(1);
-        await(() -> !read.isEmpty() && !read.get(0).isPartial());
-        byte[] payload = bytesOf(read.get(0).readAll());
-        read.get(0).disposition(outcome, true);
+        await(() -> !read.isEmpty() && !read.getFirst().isPartial());
+        byte[] payload = bytesOf(read.getFirst().readAll());
+        read.getFirst().disposition(outcome, true);
         await(receiver.close()::isRemotelyClosed);
         return payload;
     }

@@ -195,7 +195,7 @@ class SampleSystemTest {
             return files.filter(file -> file.toString().contains("AtomicAction"))
                     .filter(Files::isRegularFile)
                     .toList();
-        } catch (UncheckedIOException e) {
+        } catch (UncheckedIOException _) {
             // One was removed meanwhile.
             return List.of(log);
         }

@@ -73,7 +73,7 @@ final class TransferProcess implements AutoCloseable {
                 directory.resolve("narayana").toString(),
                 List.of(
                         new StoppingResource(ofBroker, Side.BROKER, this::onPoint),
-                        new StoppingResource(database.getXAConnection().getXAResource(), Side.DATABASE, point -> {})));
+                        new StoppingResource(database.getXAConnection().getXAResource(), Side.DATABASE, _ -> {})));
     }
 
     private void moveAll() throws Exception {
@@ -95,7 +95,7 @@ final class TransferProcess implements AutoCloseable {
     }
 
     private void moveWhatThereIs() throws Exception {
-        try (XaMessageMover mover = new XaMessageMover(broker, database, point -> {})) {
+        try (XaMessageMover mover = new XaMessageMover(broker, database, _ -> {})) {
             boolean isMoving = true;
             while (isMoving) {
                 isMoving = mover.move(COMMIT, IDLE_MS) != null;

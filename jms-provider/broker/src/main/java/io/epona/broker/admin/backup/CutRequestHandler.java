@@ -84,7 +84,7 @@ public final class CutRequestHandler {
     private static ShardCut parse(String text) throws RequestRejectedException {
         try {
             return ShardCut.parse(text);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw rejection("malformed cut: length=" + text.length());
         }
     }

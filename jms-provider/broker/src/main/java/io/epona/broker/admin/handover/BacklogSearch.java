@@ -126,7 +126,7 @@ final class BacklogSearch {
         budget.refill(1);
         while (!sweeps.isEmpty() && !budget.isSpent()) {
             QueueSweep sweep = sweeps.getFirst();
-            refusals.computeIfPresent(sweep, (key, old) -> old.isRecent(nowNs) ? old : null);
+            refusals.computeIfPresent(sweep, (_, old) -> old.isRecent(nowNs) ? old : null);
             Refusal refusal = refusals.get(sweep);
             QueueSweep.Step step = sweep.next(
                     budget, refusal != null ? refusal.reason() : vetoes.apply(sweep.queue(), sweep.target()), nowNs);

@@ -71,7 +71,7 @@ record BacklogTransfer(
 
     /** The reference to the body that follows the encoded transfer; null for none. */
     ExternalBody externalBody() {
-        return entries.isEmpty() ? null : entries.get(0).message().externalBody();
+        return entries.isEmpty() ? null : entries.getFirst().message().externalBody();
     }
 
     byte[] encode() {
@@ -135,7 +135,7 @@ record BacklogTransfer(
             }
             BacklogTransfer transfer = decode(new BacklogTransferDecoder().wrapAndApplyHeader(buffer, 0, header));
             return transfer.isValid() ? transfer : null;
-        } catch (BufferBoundsException | IllegalArgumentException e) {
+        } catch (BufferBoundsException | IllegalArgumentException _) {
             return null;
         }
     }
@@ -219,6 +219,6 @@ record BacklogTransfer(
 
     /** The priority of the transfer's messages, of which there must be at least one. */
     int priority() {
-        return entries.get(0).message().decode().priority();
+        return entries.getFirst().message().decode().priority();
     }
 }

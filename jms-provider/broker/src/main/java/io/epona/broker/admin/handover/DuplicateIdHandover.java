@@ -185,7 +185,7 @@ final class DuplicateIdHandover {
         for (UndecidedIds.Id id : rule == null ? List.<UndecidedIds.Id>of() : openTransactions.undecidedIds()) {
             int target = rule.targetOf(id.slot());
             if (ShardSets.contains(rule.targets(), target)) {
-                found.computeIfAbsent(new Copy(id.destination(), target), copy -> new LinkedHashSet<>())
+                found.computeIfAbsent(new Copy(id.destination(), target), _ -> new LinkedHashSet<>())
                         .add(id.hash());
             }
         }

@@ -131,7 +131,7 @@ public final class HandoverSource implements CrossShardMover.TransferSource {
     private LockedTransfer lock(Transfer transfer) {
         shards.supervised().setHasMovedMessages(transfer.scope() == HandoverScope.OTHER_QUEUE);
         if (transfer.scope() == HandoverScope.SCHEDULES) {
-            return schedules.lock(transfer.messages().get(0).number());
+            return schedules.lock(transfer.messages().getFirst().number());
         } else if (transfer.scope() == HandoverScope.DUPLICATE_IDS) {
             return duplicateIds.lock(new DuplicateIdHandover.Copy(transfer.destination(), transfer.target()));
         }
@@ -161,7 +161,7 @@ public final class HandoverSource implements CrossShardMover.TransferSource {
     private BacklogOffer remainingKeys(BacklogSelection selection) throws RequestRejectedException {
         checkIsSource(selection);
         long version = selection.mapVersion();
-        Predicate<MessageQueue> isSwept = queue -> sweptVersion == version;
+        Predicate<MessageQueue> isSwept = _ -> sweptVersion == version;
         if (search != null && search.mapVersion() == version) {
             Set<MessageQueue> left =
                     search.sweeps().stream().map(QueueSweep::queue).collect(Collectors.toSet());

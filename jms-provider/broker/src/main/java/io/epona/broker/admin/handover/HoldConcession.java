@@ -248,7 +248,7 @@ public final class HoldConcession {
                 boolean areSame = OpenWork.sessionsOf(own) == query.sessions();
                 Map<Long, Long> received =
                         areSame && !survey.mayRedeliverElsewhere(queue) ? receivedBy(own, client) : Map.of();
-                QueueEntryFilter passable = areSame ? passableBy(own, received.keySet()) : (chunk, index) -> false;
+                QueueEntryFilter passable = areSame ? passableBy(own, received.keySet()) : (_, _) -> false;
                 scans.put(
                         queue, survey.scan(queue, own, uncommitted.getOrDefault(queue, Set.of()), passable, received));
             }

@@ -236,7 +236,7 @@ public final class HoldDeadline {
         Map<Long, RemainingKeys> lists = decode(message);
         lists.forEach((id, remaining) -> {
             List<MessageQueue> queues = queuesWith(id, rule);
-            if (queues.isEmpty() || !ShardConnections.mayRelay(client, queues.get(0))) {
+            if (queues.isEmpty() || !ShardConnections.mayRelay(client, queues.getFirst())) {
                 return;
             } else if (isBetween(message, rule.targets(), rule.sources())) {
                 concession.onQuery(client, message, id, queues, remaining.keys());

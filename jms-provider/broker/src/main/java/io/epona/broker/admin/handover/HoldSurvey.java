@@ -114,7 +114,7 @@ public final class HoldSurvey {
         prepared.forEach(branch -> preparedNs.putIfAbsent(branch, loop.nanoTime()));
         Map<MessageQueue, Set<Long>> uncommitted = new HashMap<>();
         for (OpenWork.Sends sends : work.sendsTo(shards.map().moving())) {
-            uncommitted.computeIfAbsent(sends.queue(), queue -> new HashSet<>()).addAll(heldBy(sends));
+            uncommitted.computeIfAbsent(sends.queue(), _ -> new HashSet<>()).addAll(heldBy(sends));
         }
         return uncommitted;
     }
@@ -156,7 +156,7 @@ public final class HoldSurvey {
     private RemainingKeys survey(MessageQueue queue, List<Receiver> receivers, Set<Long> uncommitted) {
         Set<Long> keys = RemainingKeys.ALL;
         if (isStarving(queue, receivers) && loop.nanoTime() - assignedNs >= DEADLINE_NS) {
-            KeyScan scan = scan(queue, receivers, uncommitted, (chunk, index) -> false, Map.of());
+            KeyScan scan = scan(queue, receivers, uncommitted, (_, _) -> false, Map.of());
             scan.step(budget, deliveries.nowMs());
             keys = scan.keys();
         }

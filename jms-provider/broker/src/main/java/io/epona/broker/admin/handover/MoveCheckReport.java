@@ -55,7 +55,7 @@ public final class MoveCheckReport implements Report<ShardBacklogRow> {
             destinations
                     .queuesAndSubscriptions()
                     .filter(queue -> !queue.isDurable() && hasBacklog(rule, queue))
-                    .takeWhile(queue -> !page.isFull())
+                    .takeWhile(_ -> !page.isFull())
                     .forEach(queue -> add(page, queue, HandoverSource.NOT_DURABLE));
         }
         // The cursor is the next destination number.

@@ -154,7 +154,7 @@ public final class OpenWork {
 
     private Stream<TransactionSendBuffer> localTransactions() {
         List<TransactionSendBuffer> local = new ArrayList<>();
-        connections.forEachSending((session, connection) -> local.add(session.transaction()));
+        connections.forEachSending((session, _) -> local.add(session.transaction()));
         return local.stream();
     }
 

@@ -161,7 +161,7 @@ final class QueueSweep {
     }
 
     private int targetOf(QueueEntryChunk chunk, int index) {
-        return targets.computeIfAbsent(chunk.number(index), number -> keys.targetOf(chunk, index));
+        return targets.computeIfAbsent(chunk.number(index), _ -> keys.targetOf(chunk, index));
     }
 
     private boolean needsRead(QueueEntryChunk chunk, int index, String veto) {
@@ -200,7 +200,7 @@ final class QueueSweep {
             obstacle = IN_FLIGHT;
             return false;
         }
-        Head message = heads.computeIfAbsent(chunk.number(index), number -> {
+        Head message = heads.computeIfAbsent(chunk.number(index), _ -> {
             StoredMessage stored = reader.intact(chunk, index);
             return stored == null ? null : new Head(stored.length(), stored.externalBody() != null);
         });

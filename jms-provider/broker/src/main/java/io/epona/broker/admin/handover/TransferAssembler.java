@@ -101,7 +101,7 @@ final class TransferAssembler {
         if (copy.checksum() != original.checksum() && !original.isSalvaged()) {
             throw damaged();
         }
-        BacklogTransfer.Entry entry = content.entries().get(0);
+        BacklogTransfer.Entry entry = content.entries().getFirst();
         StoredMessage message = entry.message();
         byte[] newHead = new ExternalBody(copy.id(), copy.length(), original.checksum(), original.isSalvaged())
                 .head(original.prefix(message.buffer(), message.offset(), message.length()));

@@ -112,8 +112,7 @@ public final class TransferStore {
             // Compaction finds a message's queues by its destination.
             require(router.lookup().queuesOf(message).contains(queue), "message is not for its queue");
             String destination = message.decode().text(EncodedMessage.MessagePart.DESTINATION);
-            sizes.computeIfAbsent(destination, key -> new LongSummaryStatistics())
-                    .accept(message.size());
+            sizes.computeIfAbsent(destination, _ -> new LongSummaryStatistics()).accept(message.size());
             if (transfer.isDraining()) {
                 checkLastValue(queue, destination, message);
             }

@@ -121,7 +121,7 @@ final class MessageHistoryReport implements Report<HistoryMessageRow> {
                     toMs == 0 ? Long.MAX_VALUE : ages.lastNumberBefore(toMs),
                     selector,
                     storedMessageSearch);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION,
                     "expected a destination or *, two times in ms and a selector: about=\"" + about + '"');

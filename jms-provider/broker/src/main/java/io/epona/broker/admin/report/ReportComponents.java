@@ -109,8 +109,7 @@ public final class ReportComponents {
                         clock));
         handler.with(ReportType.CLUSTER, new ClusterReport(leadership::view));
         handler.with(
-                ReportType.MEMBERSHIP,
-                (page, about, after) -> leadership.membership().ifPresent(page::add));
+                ReportType.MEMBERSHIP, (page, _, _) -> leadership.membership().ifPresent(page::add));
         handler.with(ReportType.USERS, new UserListReport(access));
         handler.with(ReportType.PERMISSIONS, new EffectivePermissionReport(access));
         handler.with(ReportType.OWN_PERMISSIONS, new OwnPermissionsReport(destinations.isAutoCreated()));
@@ -130,7 +129,7 @@ public final class ReportComponents {
                 ReportType.READS,
                 new LatencyHistogramReport(() -> reads.statistics().times()));
         handler.with(ReportType.STAGES, new MessageStageLatencyReport(stages));
-        handler.with(ReportType.WAITS, (page, about, after) -> {
+        handler.with(ReportType.WAITS, (page, _, _) -> {
             ReadStatistics read = reads.statistics();
             long stallMs = TimeUnit.NANOSECONDS.toMillis(loop.longestStallNs());
             long durablePosition = journal.journal().durablePosition();

@@ -42,7 +42,7 @@ public final class RowTypePreloader {
             if (loading.isAlive()) {
                 WaitTimeouts.warn("rowTypePreloaderExit", CLOSE_TIMEOUT_MS);
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -71,7 +71,7 @@ public final class ShardReport implements Report<ShardRow> {
                 branches.all().stream().filter(XaBranch::isCrossShard).count(),
                 health(shards),
                 behind.size(),
-                behind.isEmpty() ? "" : behind.get(0),
+                behind.isEmpty() ? "" : behind.getFirst(),
                 access.users().accessHash(),
                 shards.whyMissing(),
                 supervisor(page, about).toString(),

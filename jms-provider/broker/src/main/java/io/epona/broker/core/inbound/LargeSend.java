@@ -126,7 +126,7 @@ final class LargeSend {
                     && message.end(MessagePart.BODY) == frameLength
                     && !message.isCompressed()
                     && !ExternalBody.isIn(frame, messageAt, send.messageLength());
-        } catch (BufferBoundsException e) {
+        } catch (BufferBoundsException _) {
             // The message's headers and properties extend beyond the buffered start of the frame.
             return false;
         }

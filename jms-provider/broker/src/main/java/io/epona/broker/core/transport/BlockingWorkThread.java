@@ -37,7 +37,7 @@ final class BlockingWorkThread {
             if (!executor.awaitTermination(CLOSE_TIMEOUT_S, TimeUnit.SECONDS)) {
                 WaitTimeouts.warn("blockingWorkThreadExit", TimeUnit.SECONDS.toMillis(CLOSE_TIMEOUT_S));
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

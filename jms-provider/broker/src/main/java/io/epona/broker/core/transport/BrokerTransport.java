@@ -363,7 +363,7 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
         if (isDurableScheduled.compareAndSet(false, true)) {
             try {
                 loop.execute(durable);
-            } catch (RejectedExecutionException e) {
+            } catch (RejectedExecutionException _) {
                 // The event loop has stopped, so there are no clients left to notify. The data is durable regardless.
                 isDurableScheduled.set(false);
             }
@@ -386,7 +386,7 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
     public void sampleMetrics(long intervalMs) {
         try {
             loop.execute(() -> guard(() -> core.sampleMetrics(intervalMs)));
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             // A leader can be deposed as soon as it has started.
         }
     }
@@ -395,7 +395,7 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
     public boolean responds(long timeoutMs) {
         try {
             return loop.submit(() -> {}).awaitUninterruptibly(timeoutMs, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             // The event loop has stopped.
             return false;
         }

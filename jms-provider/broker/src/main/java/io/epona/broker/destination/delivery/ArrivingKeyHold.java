@@ -73,7 +73,7 @@ public final class ArrivingKeyHold {
             Optional<QueueHold> hold = queues.get(queue);
             if (hold == null) {
                 hold = concerns(rule, queue) ? Optional.of(new QueueHold(startedMs)) : Optional.empty();
-                hold.filter(unused -> this != current && !isRecovered).ifPresent(this::release);
+                hold.filter(_ -> this != current && !isRecovered).ifPresent(this::release);
                 queues.put(queue, hold);
             }
             return hold.orElse(null);
@@ -156,7 +156,7 @@ public final class ArrivingKeyHold {
         if (shards.map() == followed) {
             return;
         }
-        Move interrupted = followed == null && !moves.isEmpty() ? moves.get(moves.size() - 1) : null;
+        Move interrupted = followed == null && !moves.isEmpty() ? moves.getLast() : null;
         followed = shards.map();
         ShardRule rule = followed.moving();
         if (current != null && (rule == null || !rule.isSameMove(current.rule))) {

@@ -145,7 +145,7 @@ public final class DeliveryScheduler {
     public void afterTurn(QueueConsumer consumer, Runnable task) {
         MessageQueue queue = consumer.queue();
         afterTurnTasks
-                .computeIfAbsent(queue, key -> new ArrayDeque<>(1))
+                .computeIfAbsent(queue, _ -> new ArrayDeque<>(1))
                 .add(new AfterTurnTask(consumer, journal.appendPosition(), task));
         schedule(queue);
     }

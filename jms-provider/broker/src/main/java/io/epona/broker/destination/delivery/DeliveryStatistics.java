@@ -47,7 +47,7 @@ public final class DeliveryStatistics {
     }
 
     private DequeueCounters at(MessageQueue queue) {
-        return byQueue.computeIfAbsent(queue, key -> new DequeueCounters());
+        return byQueue.computeIfAbsent(queue, _ -> new DequeueCounters());
     }
 
     void onRedelivered(MessageQueue queue, int count) {
@@ -90,7 +90,7 @@ public final class DeliveryStatistics {
         String name = queue.fullName().destination();
         if (queue.fullName().isTopic() && !TemporaryDestinations.isTemporary(name)) {
             endedByTopic
-                    .computeIfAbsent(name, key -> new DequeueCounters())
+                    .computeIfAbsent(name, _ -> new DequeueCounters())
                     .add(exits == null ? NONE : exits, QueueStatistics.of(queue).removed());
         }
     }

@@ -94,7 +94,7 @@ final class DuplicateTrail {
     private static long count(String digits) {
         try {
             return Math.max(1, Integer.parseInt(digits));
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return 1;
         }
     }

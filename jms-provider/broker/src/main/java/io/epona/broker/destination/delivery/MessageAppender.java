@@ -31,7 +31,7 @@ public final class MessageAppender {
     private final PendingEntries entries;
     private final IntArrayList durableTargets = new IntArrayList();
     private long publishedCount;
-    private AppendListener listener = (destination, number, length) -> {};
+    private AppendListener listener = (_, _, _) -> {};
 
     public MessageAppender(
             JournalEffectWriter effects,

@@ -97,8 +97,7 @@ public final class MessageDeadlineTimer {
             if (mustWait(queue)) {
                 park(chunk);
             } else if (!parked.isEmpty()) {
-                parked.computeIfPresent(
-                        queue, (key, chunks) -> chunks.remove(chunk) && chunks.isEmpty() ? null : chunks);
+                parked.computeIfPresent(queue, (_, chunks) -> chunks.remove(chunk) && chunks.isEmpty() ? null : chunks);
             }
         }
     }
@@ -131,7 +130,7 @@ public final class MessageDeadlineTimer {
 
     private void park(QueueEntryChunk chunk) {
         MessageQueue queue = MessageQueue.of(chunk);
-        parked.computeIfAbsent(queue, key -> new LinkedHashSet<>()).add(chunk);
+        parked.computeIfAbsent(queue, _ -> new LinkedHashSet<>()).add(chunk);
         deadlines.remove(chunk);
         deadlines.schedule(chunk, PARKED_MS);
     }

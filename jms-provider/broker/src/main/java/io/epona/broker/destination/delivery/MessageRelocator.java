@@ -279,7 +279,8 @@ public final class MessageRelocator {
 
     /** @param entries all that refer to one message */
     private void repoint(List<Entry> entries, long position) {
-        origins.add(position, entries.get(0).chunk().position(entries.get(0).index()));
+        origins.add(
+                position, entries.getFirst().chunk().position(entries.getFirst().index()));
         for (Entry entry : entries) {
             references.release(entry.chunk(), entry.index());
             entry.chunk().relocate(entry.index(), position, entries.size());

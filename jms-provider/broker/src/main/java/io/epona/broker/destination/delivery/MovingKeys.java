@@ -103,7 +103,7 @@ public final class MovingKeys {
         if (slot == OTHER_RULE) {
             return STAYS;
         } else if (heirs.size() == 1) {
-            return heirs.get(0);
+            return heirs.getFirst();
         } else if (slot == UNKNOWN) {
             return UNKNOWN;
         } else if (slot >= 0 && rule.sourceOf(slot) == shard) {

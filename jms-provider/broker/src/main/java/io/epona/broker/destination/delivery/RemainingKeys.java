@@ -92,7 +92,7 @@ public record RemainingKeys(Set<Long> keys, boolean isBusy, long lagMs) {
                 }
                 reports.put(id, new RemainingKeys(keys, isBusy, lagMs));
             }
-        } catch (BufferUnderflowException e) {
+        } catch (BufferUnderflowException _) {
             throw new RequestRejectedException(
                     ErrorCode.ILLEGAL_STATE, "remaining keys are truncated: length=" + content.length);
         }

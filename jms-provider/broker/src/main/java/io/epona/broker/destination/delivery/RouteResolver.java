@@ -92,7 +92,7 @@ public final class RouteResolver {
         }
         QueueName name = source.isQueue() ? QueueName.ofQueue(source.nameText()) : QueueName.ofTopic(source.nameText());
         List<Hop> hops = new ArrayList<>(List.of(new Hop(source)));
-        Map<QueueName, Hop> seen = new HashMap<>(Map.of(name, hops.get(0)));
+        Map<QueueName, Hop> seen = new HashMap<>(Map.of(name, hops.getFirst()));
         for (int i = 0; i < hops.size(); i++) {
             Hop hop = hops.get(i);
             for (ExpandedRoute route : routesOf(hop.destination)) {
@@ -110,7 +110,7 @@ public final class RouteResolver {
             }
         }
         // The source stays first even in a cycle.
-        hops.get(0).predecessors.clear();
+        hops.getFirst().predecessors.clear();
         List<SendDestination> storing = new ArrayList<>();
         hops.forEach(hop -> hop.addAfterPredecessors(storing));
         checkLength(source, storing.size() - 1, message.length());

@@ -205,7 +205,7 @@ public final class SentMessage {
                 }
             }
             return found;
-        } catch (IndexOutOfBoundsException e) {
+        } catch (IndexOutOfBoundsException _) {
             // The properties are malformed, so no more can be read.
             return found;
         }
@@ -218,7 +218,7 @@ public final class SentMessage {
         }
         try {
             return ClaimedProperties.find(new ValueReader().wrap(stored.buffer(), propertiesOffset, propertiesLength));
-        } catch (MalformedMessageException e) {
+        } catch (MalformedMessageException _) {
             return 0;
         }
     }

@@ -31,7 +31,7 @@ final class Bottleneck {
 
     /** @param maxWindow repayments widen the producer's window up to this positive size */
     void withhold(ProducerCredit producer, long bytes, long maxWindow) {
-        Debt debt = debts.computeIfAbsent(producer, any -> new Debt());
+        Debt debt = debts.computeIfAbsent(producer, _ -> new Debt());
         debt.bytes += bytes;
         debt.maxWindow = Math.min(maxWindow, producer.fullWindow());
         producer.shrink(bytes);

@@ -20,7 +20,7 @@ final class SendGateWaiters {
 
     /** @param isRejectable whether to run the attempt also once it is certain to be rejected */
     void await(DestinationSendGate gate, Runnable attempt, boolean isRejectable) {
-        Waiters waiters = byGate.computeIfAbsent(gate, any -> new Waiters(new ArrayDeque<>(1), new ArrayDeque<>(1)));
+        Waiters waiters = byGate.computeIfAbsent(gate, _ -> new Waiters(new ArrayDeque<>(1), new ArrayDeque<>(1)));
         (isRejectable && gate.mayReject() ? waiters.undecided() : waiters.blocked()).add(attempt);
     }
 

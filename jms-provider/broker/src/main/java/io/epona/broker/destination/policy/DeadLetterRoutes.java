@@ -101,7 +101,7 @@ public final class DeadLetterRoutes {
         try {
             checkName(name);
             return true;
-        } catch (RequestRejectedException e) {
+        } catch (RequestRejectedException _) {
             return false;
         }
     }

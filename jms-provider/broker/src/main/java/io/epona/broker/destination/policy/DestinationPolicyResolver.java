@@ -79,7 +79,7 @@ public final class DestinationPolicyResolver {
 
     private long propertyBytes;
 
-    private Consumer<QueueName> onChange = name -> {};
+    private Consumer<QueueName> onChange = _ -> {};
 
     private record PolicyOverride(
             DestinationProperties properties,
@@ -398,7 +398,7 @@ public final class DestinationPolicyResolver {
         String name = source.destination();
         if (!queue.isEmpty()) {
             deadLetterQueues
-                    .computeIfAbsent(queue, key -> new ArrayList<>(1))
+                    .computeIfAbsent(queue, _ -> new ArrayList<>(1))
                     .add(source.isTopic() ? PermissionScope.topic(name) : PermissionScope.queue(name));
         }
     }

@@ -60,6 +60,6 @@ final class DestinationRuleIndex {
     /** Settings with no other rule than the first that matches this name. They answer alike for this name. */
     DestinationSettings of(String name) {
         List<DestinationSettings> matching = byPattern.matching(name);
-        return matching.isEmpty() ? DestinationSettings.DEFAULT : matching.get(0);
+        return matching.isEmpty() ? DestinationSettings.DEFAULT : matching.getFirst();
     }
 }

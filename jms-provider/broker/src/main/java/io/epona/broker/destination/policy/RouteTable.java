@@ -190,7 +190,7 @@ public final class RouteTable {
         while (!open.isEmpty()) {
             Entry entry = open.poll();
             for (DestinationSet target : entry.targets()) {
-                if (target.overlaps(wanted.get(0).sources())) {
+                if (target.overlaps(wanted.getFirst().sources())) {
                     Deque<String> cycle = new ArrayDeque<>();
                     for (Entry step = entry; step != null; step = reachedFrom.get(step)) {
                         cycle.push(step.toString());

@@ -222,7 +222,7 @@ public final class CronScheduler {
             ScheduleSizeValidator.check(schedule.properties(), schedule.body());
             StoredMessage encoded = message.encode(fields(schedule, dueMs), nowMs);
             List<SendDestination> targets = router.routes().resolve(destination, encoded, throttle.heap());
-            DestinationSendGate gate = DestinationSendGate.firstClosed(targets, queue -> false);
+            DestinationSendGate gate = DestinationSendGate.firstClosed(targets, _ -> false);
             if (gate != null) {
                 postpone(schedule, gate, gate.describe());
                 return false;

@@ -172,7 +172,7 @@ final class SubscriptionSeek {
     private void merge() {
         while (!isRead && reader.next(Long.MAX_VALUE)) {
             isQueued = false;
-            queue.entries().visit(reader.number(), reader.priority(), (chunk, index) -> isQueued = true);
+            queue.entries().visit(reader.number(), reader.priority(), (_, _) -> isQueued = true);
             if (!isQueued) {
                 restoreMessage();
             }

@@ -104,7 +104,7 @@ public final class MessageTracer {
         this.end = journal.journal().appendPosition();
         this.durableEnd = journal.journal().durablePosition();
         this.query = MessageIndexQuery.messageId(messageId);
-        this.archive = new ArchivedMessageSearch(journal, history, 0, query, each -> true);
+        this.archive = new ArchivedMessageSearch(journal, history, 0, query, _ -> true);
         this.pin = journal.pins().newPin();
         this.scan = pin.walk(journal.journal().oldestPosition(), end, query);
     }

@@ -98,7 +98,7 @@ public final class StoredMessageSearch {
     private void noteReturned() {
         if (destination != archived.destination()) {
             destination = archived.destination();
-            range = returned.computeIfAbsent(destinationOfMessage(), key -> new NumberRange());
+            range = returned.computeIfAbsent(destinationOfMessage(), _ -> new NumberRange());
         }
         range.first = Math.min(range.first, found());
         range.last = Math.max(range.last, found());

@@ -88,7 +88,7 @@ public final class MessageKeyIndex {
     }
 
     private Block last() {
-        return blocks.get(blocks.size() - 1);
+        return blocks.getLast();
     }
 
     private void makeRoomAtEnd() {
@@ -112,10 +112,10 @@ public final class MessageKeyIndex {
     public void prepend(long number, MessageKeys keys) {
         assert number <= from;
         if (keys.count() > 0) {
-            if (blocks.isEmpty() || !blocks.get(0).hasRoomFor(keys)) {
+            if (blocks.isEmpty() || !blocks.getFirst().hasRoomFor(keys)) {
                 grow(0, 0);
             }
-            add(blocks.get(0), number, keys);
+            add(blocks.getFirst(), number, keys);
         }
         from = number - 1;
     }

@@ -82,7 +82,7 @@ final class PageLoads {
         try {
             file.read(page.offset(), content);
             load.content = content.flip();
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The file may have been shortened. If the page is still needed, the owner's own read reports the failure.
             load.content = null;
         }

@@ -18,7 +18,7 @@ public interface ConsumerDeliverySender {
 
     /** The instance that all consumers of the client's connection share. */
     default IsolationTurn isolationTurn() {
-        return new IsolationTurn(hasEnded -> {});
+        return new IsolationTurn(_ -> {});
     }
 
     /** See {@link CpuCacheWarmer}. */

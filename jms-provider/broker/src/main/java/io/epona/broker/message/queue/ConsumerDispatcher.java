@@ -113,7 +113,7 @@ final class ConsumerDispatcher {
     boolean hasPriorities() {
         return hasPriorities
                 && attached.stream()
-                        .anyMatch(each -> each.priority() != attached.get(0).priority());
+                        .anyMatch(each -> each.priority() != attached.getFirst().priority());
     }
 
     List<QueueConsumer> attached() {
@@ -204,7 +204,7 @@ final class ConsumerDispatcher {
             groups.detach(consumer);
             if (attached.size() == 1) {
                 // The only consumer left need not settle its messages before it receives the next ones of their groups.
-                groups.offerOwnGroups(attached.get(0));
+                groups.offerOwnGroups(attached.getFirst());
             }
         }
         chooseExclusiveConsumer();

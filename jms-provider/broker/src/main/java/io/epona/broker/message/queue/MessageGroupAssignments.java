@@ -102,7 +102,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
     }
 
     void onStickinessChanged() {
-        offerAll(row -> true);
+        offerAll(_ -> true);
         rebuild();
     }
 
@@ -149,7 +149,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
     /** Makes room for more rows. A table that has reached its spare capacity keeps only active and pinned groups. */
     private void rebuild() {
         if (table.capacity() < SPARE_CAPACITY) {
-            table.rebuild(0, row -> true);
+            table.rebuild(0, _ -> true);
         } else {
             limitPins();
             table.rebuild(SPARE_CAPACITY, row -> table.get(row, COUNTS) != 0 || pinnedOwner(row) != null);

@@ -90,7 +90,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
 
     /** Creates a list of entries that no consumer reads, and whose deadlines no duty cycle runs. */
     public static MessageQueue unserved(int number, String name, QueueMemory memory) {
-        return new MessageQueue(number, QueueName.ofQueue(name), true, work -> {}, new DeadlineHeap<>(), memory);
+        return new MessageQueue(number, QueueName.ofQueue(name), true, _ -> {}, new DeadlineHeap<>(), memory);
     }
 
     /** The queue that a chunk belongs to. */

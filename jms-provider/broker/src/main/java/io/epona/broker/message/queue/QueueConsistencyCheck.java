@@ -58,7 +58,7 @@ public final class QueueConsistencyCheck {
 
     /** Counts an entry that a consumer or a branch holds. Each entry in flight has exactly one holder. */
     public void addInFlight(QueueEntryChunk chunk, int index) {
-        BitSet indexes = held.computeIfAbsent(chunk, key -> new BitSet());
+        BitSet indexes = held.computeIfAbsent(chunk, _ -> new BitSet());
         if (indexes.get(index)) {
             report("message has two holders", chunk, index);
         } else if (!chunk.isInFlight(index)) {

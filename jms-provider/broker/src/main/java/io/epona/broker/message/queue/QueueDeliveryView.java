@@ -77,7 +77,7 @@ public final class QueueDeliveryView {
 
         private void add(QueuePriorityLane lane, long first, long last, boolean isSelected) {
             if (isSelected) {
-                long start = lane == openLane ? ranges.remove(ranges.size() - 1).first() : first;
+                long start = lane == openLane ? ranges.removeLast().first() : first;
                 ranges.add(new PriorityRanges.Range(lane.priority(), start, last));
             }
             openLane = isSelected ? lane : null;

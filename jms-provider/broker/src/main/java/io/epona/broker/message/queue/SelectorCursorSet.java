@@ -207,7 +207,7 @@ final class SelectorCursorSet implements LaneIndexer.Consumers {
 
     @Override
     public MessageKeys read(QueueEntryChunk chunk, int index) {
-        isLastReadIntact = indexed.members().get(0).filter().readKeys(chunk, index, indexed.messageKeys());
+        isLastReadIntact = indexed.members().getFirst().filter().readKeys(chunk, index, indexed.messageKeys());
         return isLastReadIntact ? indexed.messageKeys() : null;
     }
 

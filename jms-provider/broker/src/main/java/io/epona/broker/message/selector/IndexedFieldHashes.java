@@ -68,7 +68,7 @@ public final class IndexedFieldHashes {
         try {
             properties.read(
                     message.buffer(), message.offset(MessagePart.PROPERTIES), message.length(MessagePart.PROPERTIES));
-        } catch (IndexOutOfBoundsException e) {
+        } catch (IndexOutOfBoundsException _) {
             // The properties are malformed, so no selector can read them.
             return;
         }

@@ -53,7 +53,7 @@ final class LogicalExpression implements SelectorExpression {
             List<List<SelectorEqualityCondition>> needs = operand.requiredEqualities(isUseful);
             doAllNeed &= !needs.isEmpty();
             all.addAll(needs);
-            oneOfEach.addAll(needs.isEmpty() ? List.of() : needs.get(0));
+            oneOfEach.addAll(needs.isEmpty() ? List.of() : needs.getFirst());
         }
         if (isAnd) {
             return all;

@@ -24,7 +24,7 @@ public final class MessageGroupReader {
         }
         try {
             return read(message.properties(reader));
-        } catch (IndexOutOfBoundsException e) {
+        } catch (IndexOutOfBoundsException _) {
             // The properties are malformed. The message is delivered as if it had no group.
             return MessageGroupKey.NONE;
         }

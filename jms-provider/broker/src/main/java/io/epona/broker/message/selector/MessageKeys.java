@@ -48,7 +48,7 @@ public final class MessageKeys {
                 }
             }
             return true;
-        } catch (IndexOutOfBoundsException e) {
+        } catch (IndexOutOfBoundsException _) {
             return false;
         }
     }

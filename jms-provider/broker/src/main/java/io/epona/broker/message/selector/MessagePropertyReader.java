@@ -59,7 +59,7 @@ public final class MessagePropertyReader {
                 }
             }
             return other;
-        } catch (IndexOutOfBoundsException e) {
+        } catch (IndexOutOfBoundsException _) {
             // The properties are malformed, so none can be read.
             return null;
         }

@@ -91,7 +91,7 @@ public final class MessageSelector {
             fields.wrap(buffer, offset, length);
             condition.evaluate(fields, result);
             return result.isTrue();
-        } catch (IndexOutOfBoundsException e) {
+        } catch (IndexOutOfBoundsException _) {
             // The message is malformed, so it matches no selector.
             return false;
         }

@@ -332,7 +332,7 @@ final class SelectorParser {
     private static LiteralExpression number(SelectorToken digits, boolean isNegative) throws SelectorSyntaxException {
         try {
             return LiteralExpression.number(digits.text(), isNegative);
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             throw new SelectorSyntaxException(digits.position(), "number is malformed or too large");
         }
     }
@@ -348,7 +348,7 @@ final class SelectorParser {
         }
         return properties.computeIfAbsent(
                 name,
-                key -> new SelectorFieldReference(
+                _ -> new SelectorFieldReference(
                         name, SelectorHeaderField.count() + properties.size(), SelectorStaticType.ANY));
     }
 }

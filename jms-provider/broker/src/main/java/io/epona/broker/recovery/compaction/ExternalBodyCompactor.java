@@ -113,7 +113,7 @@ final class ExternalBodyCompactor {
         }
         boolean[] isFound = {false};
         for (MessageQueue queue : destinations.queuesOf(reference.destination(), reference.isQueue())) {
-            queue.entries().visit(reference.number(), reference.priority(), (chunk, index) -> isFound[0] = true);
+            queue.entries().visit(reference.number(), reference.priority(), (_, _) -> isFound[0] = true);
         }
         return isFound[0];
     }

@@ -172,7 +172,7 @@ public final class JournalCompactor {
         pass = new FullDiskPass(journal, reserve, retention);
         lengthLimit = new LogLengthLimit(journal);
         copier = new SegmentCopier(
-                journal, state, clock, SortBuffer.capacityFor(heapBudget), this::hasRoomFor, (record, queue) -> true);
+                journal, state, clock, SortBuffer.capacityFor(heapBudget), this::hasRoomFor, (_, _) -> true);
         bodies = state.bodies();
         bodyCompactor = new ExternalBodyCompactor(journal, state, retention, clock);
         seenAppended = journal.appendPosition();

@@ -44,7 +44,7 @@ final class SortBuffer {
     /** Adds a record, after {@link #peek} has returned null. */
     void add(long key, HeldRecord record) {
         assert released.isEmpty() && heldBytes <= capacity;
-        Run run = runs.computeIfAbsent(key, absent -> new Run());
+        Run run = runs.computeIfAbsent(key, _ -> new Run());
         int bytes = record.body().length + RECORD_BYTES + (run.records.isEmpty() ? RUN_BYTES : 0);
         run.records.add(record);
         run.bytes += bytes;

@@ -165,12 +165,12 @@ public final class DamagedMessageQuarantine {
     private boolean moveNext() {
         List<PendingCorruptionReports.Orphan> orphans = reports.orphans();
         if (!orphans.isEmpty()) {
-            PendingCorruptionReports.Orphan orphan = orphans.get(orphans.size() - 1);
+            PendingCorruptionReports.Orphan orphan = orphans.getLast();
             if (!effects.reserve().admit(DiskUse.MESSAGES, 1, orphan.bytes().length)) {
                 return false;
             }
             store(sendDestination(), new QuarantinedMessageRecord(null, orphan.position(), orphan.bytes(), null));
-            orphans.remove(orphans.size() - 1);
+            orphans.removeLast();
         } else if (!reports.entries().isEmpty()) {
             PendingCorruptionReports.Entry entry = reports.entries().iterator().next();
             if (!move(entry)) {

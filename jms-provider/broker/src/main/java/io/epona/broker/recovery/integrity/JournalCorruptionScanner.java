@@ -57,7 +57,7 @@ public final class JournalCorruptionScanner {
 
     private void beginPass() {
         startedNs = loop.nanoTime();
-        pass = new ScrubPass(journal, (kind, position) -> reports.report(position));
+        pass = new ScrubPass(journal, (_, position) -> reports.report(position));
         step();
     }
 

@@ -130,7 +130,7 @@ final class AgentSearch implements AutoCloseable {
                             && failures.values().stream().allMatch(isFinal))) {
                 TimeUnit.NANOSECONDS.timedWait(this, deadline.remainingNs());
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while connecting to the site");
         }

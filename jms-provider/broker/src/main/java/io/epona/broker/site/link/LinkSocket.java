@@ -62,7 +62,7 @@ final class LinkSocket implements AutoCloseable {
     /** @param tls null for none */
     void connect(EponaUri.Host address, ClientTls tls) throws IOException {
         timed(() -> {
-            socket.connect(new InetSocketAddress(names.resolve(address.name()).get(0), address.port()));
+            socket.connect(new InetSocketAddress(names.resolve(address.name()).getFirst(), address.port()));
             use(socket, socket.getInputStream());
             try {
                 if (tls != null) {

@@ -70,14 +70,14 @@ final class RoleCommands {
         try (primary) {
             primary.call(FrameType.HAND_OVER, new BlockWriter().block(SiteCodec.encode(own)));
             isDecided = awaitDecision(primary, own, deadline);
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The primary reopens its journal after either outcome.
             isDecided = false;
         }
         while (!isDecided && epochOf(site.lastStatus()) <= epochOf(own) && pause(deadline)) {
             try (SiteConnection again = AgentSearch.connect(partner, threads, deadline)) {
                 isDecided = awaitDecision(again, own, deadline);
-            } catch (IOException e) {
+            } catch (IOException _) {
                 isDecided = false;
             }
         }

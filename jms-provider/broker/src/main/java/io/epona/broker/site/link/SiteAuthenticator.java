@@ -100,7 +100,7 @@ final class SiteAuthenticator {
             if (DirectoryAuthenticator.isRefusal(e)) {
                 throw wrongSecret(socket, claimed.isEmpty() ? null : claimed);
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
         throw refusal(socket, null, LoginRefusals.DIRECTORY_UNAVAILABLE);

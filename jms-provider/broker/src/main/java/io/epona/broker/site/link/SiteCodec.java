@@ -131,7 +131,7 @@ final class SiteCodec {
     static ShardCut cut(BlockReader in) throws ProtocolException {
         try {
             return ShardCut.parse(in.text());
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw new ProtocolException("frame has a malformed cut");
         }
     }

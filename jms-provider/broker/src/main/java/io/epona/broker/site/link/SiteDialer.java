@@ -61,7 +61,7 @@ final class SiteDialer implements Runnable {
                     long delayMs = delayMs(request, last, site.lastStatus(), !busyUntil.hasPassed());
                     pause(delayMs, request.status().phase());
                 }
-            } catch (NoAgentException | InterruptedIOException e) {
+            } catch (NoAgentException | InterruptedIOException _) {
                 pauseMs = BUSY_MS;
             } catch (ProtocolException | SSLException | RequestRejectedException e) {
                 LOGGER.warn("connection to the other site has failed: partner={} cause={}", partner, e.getMessage());
@@ -81,7 +81,7 @@ final class SiteDialer implements Runnable {
                     search.await(Deadline.in(FIRST_ATTEMPT_MS), failure -> !(failure instanceof NoAgentException));
             while (found.isEmpty()) {
                 onFailure(search.failureKind(), search.describeFailures());
-                found = search.await(Deadline.in(SLOW_MS), failure -> false);
+                found = search.await(Deadline.in(SLOW_MS), _ -> false);
             }
             return found.get();
         }

@@ -105,7 +105,7 @@ final class SiteListener {
             socket.setTimeout(TIMEOUT_MS);
             LinkFrame.write(socket, FrameType.OK, new BlockWriter().text(login.signature()));
             newSession.apply(socket, login.caller()).run();
-        } catch (ForeignProtocolException e) {
+        } catch (ForeignProtocolException _) {
             LinkFrame.writeDisconnect(socket, "this is a site port, connect to the broker's client port");
         } catch (ProtocolException e) {
             reject(socket, ErrorCode.MALFORMED_FRAME, e.getMessage());

@@ -43,7 +43,7 @@ final class SiteSession {
             authorize(request.type());
             try {
                 LinkFrame.write(socket, FrameType.OK, respond(request.type(), request.body()));
-            } catch (NoAgentException e) {
+            } catch (NoAgentException _) {
                 LinkFrame.write(socket, FrameType.NO_AGENT, new BlockWriter());
             }
         }

@@ -55,7 +55,7 @@ public final class ShardRounds {
     Map<ShardPort, SiteStatus> run(Collection<ShardPort> shards, ShardStep step)
             throws IOException, RequestRejectedException {
         Map<ShardPort, SiteStatus> statuses = new LinkedHashMap<>();
-        run(shards, step, shard -> ShardCut.NONE).forEach((shard, result) -> statuses.put(shard, result.status()));
+        run(shards, step, _ -> ShardCut.NONE).forEach((shard, result) -> statuses.put(shard, result.status()));
         return statuses;
     }
 

@@ -106,7 +106,7 @@ public final class ShardedPromotion {
         ShardRounds.requireAll(ShardSets.of(0), named.values());
         SiteStatus first =
                 named.get(ShardRounds.select(named, status -> status.shard().number() == 0)
-                        .get(0));
+                        .getFirst());
         Stream<ShardCut> released =
                 named.values().stream().map(status -> status.shard().cut());
         ShardCut cut = Stream.concat(released, Stream.of(ShutdownSeal.join(named.values())))
@@ -133,14 +133,14 @@ public final class ShardedPromotion {
     private List<ShardOutcome> promote(List<ShardPort> frozen, Map<ShardPort, SiteStatus> named, ShardCut cut)
             throws IOException, RequestRejectedException {
 
-        rounds.run(frozen, ShardStep.ADVANCE, shard -> cut);
+        rounds.run(frozen, ShardStep.ADVANCE, _ -> cut);
         Map<ShardPort, SiteStatus> before = rounds.await(
                 frozen,
                 ShardStep.STATUS,
                 "the standbys to apply the log",
                 status -> status.shard().cut().equals(cut)
                         && status.mark().sequence() >= sequenceOf(status.shard().cut(), status));
-        Map<ShardPort, ShardStep.Result> promoted = rounds.run(frozen, ShardStep.PROMOTE, shard -> cut);
+        Map<ShardPort, ShardStep.Result> promoted = rounds.run(frozen, ShardStep.PROMOTE, _ -> cut);
         Map<ShardPort, SiteStatus> after = rounds.awaitServing(frozen);
         return shards.stream()
                 .map(shard -> frozen.contains(shard)

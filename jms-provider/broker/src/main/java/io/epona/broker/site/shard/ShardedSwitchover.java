@@ -92,7 +92,7 @@ public final class ShardedSwitchover {
         if (cut.isWhole() && !foreign.isEmpty()) {
             throw ShardRounds.rejection(
                     "site is not in the other shards' last cut; it is new, drained, or of another deployment: site="
-                            + foreign.get(0));
+                            + foreign.getFirst());
         }
     }
 
@@ -122,7 +122,7 @@ public final class ShardedSwitchover {
             if (!cut.isWhole()) {
                 throw ShardRounds.rejection("a shard is being added or removed");
             }
-            rounds.run(standbys, ShardStep.RELEASE, shard -> cut);
+            rounds.run(standbys, ShardStep.RELEASE, _ -> cut);
         }
         rounds.await(
                 standbys,
@@ -153,7 +153,7 @@ public final class ShardedSwitchover {
         try {
             rounds.run(standbys, ShardStep.UNSEAL);
             return "";
-        } catch (IOException | RequestRejectedException e) {
+        } catch (IOException | RequestRejectedException _) {
             return "; a shard may pause until its seal times out";
         }
     }

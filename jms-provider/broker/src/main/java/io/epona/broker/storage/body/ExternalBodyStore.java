@@ -195,7 +195,7 @@ public final class ExternalBodyStore implements JournaledState, EffectHandler.Bo
 
     public void unpin(ExternalBody body) {
         if (body.id() != ExternalBody.DISCARDED
-                && pinCounts.compute(body.id(), (id, count) -> count == 1 ? null : count - 1) == null) {
+                && pinCounts.compute(body.id(), (_, count) -> count == 1 ? null : count - 1) == null) {
             pinnedLength -= body.length();
         }
     }

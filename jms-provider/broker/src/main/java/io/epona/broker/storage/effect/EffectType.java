@@ -395,7 +395,7 @@ public enum EffectType {
 
     private static <D> Decoding decode(Decoder<D> decoder, ObjLongConsumer<D> target) {
         MessageHeaderDecoder header = new MessageHeaderDecoder();
-        return (type, buffer, offset, position) ->
+        return (_, buffer, offset, position) ->
                 target.accept(decoder.wrapAndApplyHeader(buffer, offset, header), position);
     }
 

@@ -24,7 +24,7 @@ public final class EncodedMessageCopier {
     private static final List<TypedValue> REPLAYED = List.of(TypedValue.of("JMS_Epona_Replayed", true));
 
     private static final List<TypedValue> REPLAYED_AFTER_GAP =
-            List.of(REPLAYED.get(0), TypedValue.of("JMS_Epona_HistoryGap", true));
+            List.of(REPLAYED.getFirst(), TypedValue.of("JMS_Epona_HistoryGap", true));
     private static final int INITIAL_LENGTH = 4096;
 
     /** Enough for the kind and the lengths of a property. */
@@ -167,7 +167,7 @@ public final class EncodedMessageCopier {
                     buffer.putByte(reader.nameOffset(), (byte) '_');
                 }
             }
-        } catch (MalformedMessageException e) {
+        } catch (MalformedMessageException _) {
             // No receiver and no selector can read further.
             return;
         }
@@ -217,7 +217,7 @@ public final class EncodedMessageCopier {
                 count += isReplacedBy(added) ? 0 : 1;
             }
             return count;
-        } catch (MalformedMessageException e) {
+        } catch (MalformedMessageException _) {
             return -1;
         }
     }

@@ -195,7 +195,7 @@ public final class JournalMessageRecord {
         isSpilled = added.spilled() != 0;
         checksum = added.checksum();
         targetsOffset = added.limit();
-        added.targets().forEach(target -> {});
+        added.targets().forEach(_ -> {});
         length = added.messageLength();
         offset = added.limit() + MessageAddedDecoder.messageHeaderLength();
     }
@@ -206,7 +206,7 @@ public final class JournalMessageRecord {
         isSpilled = relocated.spilled() != 0;
         checksum = relocated.checksum();
         targetsOffset = relocated.limit();
-        relocated.targets().forEach(target -> {});
+        relocated.targets().forEach(_ -> {});
         length = relocated.messageLength();
         offset = relocated.limit() + MessageRelocatedDecoder.messageHeaderLength();
     }

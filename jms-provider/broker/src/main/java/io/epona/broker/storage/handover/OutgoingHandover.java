@@ -48,7 +48,8 @@ public final class OutgoingHandover implements JournaledState {
 
     /** Whether the open transfer is the schedule with this number, which therefore must not send. */
     public boolean hasSchedule(long number) {
-        return open.scope() == HandoverScope.SCHEDULES && open.messages().get(0).number() == number;
+        return open.scope() == HandoverScope.SCHEDULES
+                && open.messages().getFirst().number() == number;
     }
 
     /** The number of the open transfer if it has messages of this queue; otherwise 0. */
@@ -63,7 +64,7 @@ public final class OutgoingHandover implements JournaledState {
     }
 
     public void resume(int queue) {
-        pauses.computeIfPresent(queue, (key, count) -> count == 1 ? null : count - 1);
+        pauses.computeIfPresent(queue, (_, count) -> count == 1 ? null : count - 1);
     }
 
     public boolean isPaused(int queue) {

@@ -55,7 +55,7 @@ public final class IndexedJournal implements Closeable {
     private StorageDirectory storageDirectory;
 
     private SegmentIndexThread thread;
-    private LongConsumer onDamage = position -> {};
+    private LongConsumer onDamage = _ -> {};
     private final TreeMap<Long, BuiltIndex> indexed = new TreeMap<>();
     /** The bases of finished segments whose index is missing or covers other properties. */
     private final TreeSet<Long> missing = new TreeSet<>();

@@ -78,7 +78,7 @@ final class JournalSegmentIndex implements Closeable {
     }
 
     private SegmentIndexTable last() {
-        return tables.get(tables.size() - 1);
+        return tables.getLast();
     }
 
     /** The indexed message properties. */

@@ -71,9 +71,9 @@ public final class MessageIndexQuery {
     /** Extends a single-clause query to the records that remove or requeue the message with a number. */
     public MessageIndexQuery orNumber(long number) {
         IntArrayList keys = new IntArrayList();
-        keys.addAll(clauses.get(0).keys());
+        keys.addAll(clauses.getFirst().keys());
         keys.addInt(JournalRecordIndexKeys.ofNumber(number));
-        return new MessageIndexQuery(List.of(new Clause(keys, clauses.get(0).properties())));
+        return new MessageIndexQuery(List.of(new Clause(keys, clauses.getFirst().properties())));
     }
 
     List<Clause> clauses() {

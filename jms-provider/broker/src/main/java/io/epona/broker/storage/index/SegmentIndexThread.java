@@ -138,7 +138,7 @@ final class SegmentIndexThread implements Closeable {
             if (!executor.awaitTermination(CLOSE_TIMEOUT_S, TimeUnit.SECONDS)) {
                 WaitTimeouts.warn("indexThreadExit", TimeUnit.SECONDS.toMillis(CLOSE_TIMEOUT_S));
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

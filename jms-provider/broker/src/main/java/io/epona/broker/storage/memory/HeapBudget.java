@@ -30,7 +30,7 @@ public final class HeapBudget {
     private final long limit;
     private final InMemoryMessageStore memory;
     private final EpochClock clock;
-    private Census census = tally -> {};
+    private Census census = _ -> {};
     private long counted;
     private long clientBytes;
     private long gatewayBytes;

@@ -61,7 +61,7 @@ public final class DuplicateIdStore implements JournaledState {
         if (destination < 0) {
             undecided.add(destination);
         }
-        return windows.computeIfAbsent(destination, number -> new DuplicateWindow(destination));
+        return windows.computeIfAbsent(destination, _ -> new DuplicateWindow(destination));
     }
 
     /**

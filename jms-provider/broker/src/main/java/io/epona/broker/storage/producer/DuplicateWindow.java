@@ -90,7 +90,7 @@ final class DuplicateWindow {
     }
 
     private Block put(long ordinal, UUID id) {
-        Block block = blocks.computeIfAbsent(blockOf(ordinal), first -> new Block());
+        Block block = blocks.computeIfAbsent(blockOf(ordinal), _ -> new Block());
         block.ids[(int) (ordinal % BLOCK_SIZE)] = id;
         ids.add(id);
         peakSize = Math.max(peakSize, ids.size());

@@ -47,7 +47,7 @@ public record CutState(ShardCut cut, Change change, ShardPromotion promotion, Se
 
         /** The sequence of its mark; 0 for none. */
         public long sequence() {
-            return exists() ? cut.parts().get(0).sequence() : 0;
+            return exists() ? cut.parts().getFirst().sequence() : 0;
         }
     }
 

@@ -83,8 +83,8 @@ public final class LargeTransactionCommitter {
         List<DestinationSends> parts = transaction.parts().stream()
                 .filter(sends -> isCopied || isReadByCommit(transaction, sends))
                 .toList();
-        LargeTransactionScan scan = preloads.computeIfAbsent(transaction, key -> new LargeTransactionScan());
-        return LargeTransactionScan.gateFor(() -> scan.step(parts, reader, (chunk, index) -> {}), reader);
+        LargeTransactionScan scan = preloads.computeIfAbsent(transaction, _ -> new LargeTransactionScan());
+        return LargeTransactionScan.gateFor(() -> scan.step(parts, reader, (_, _) -> {}), reader);
     }
 
     private static boolean isReadByCommit(LargeTransaction transaction, DestinationSends sends) {
@@ -289,7 +289,7 @@ public final class LargeTransactionCommitter {
         Set<MessageQueue> admitted = new HashSet<>(admitting);
         for (MessageQueue queue : route.durableQueues()) {
             if (!admitted.contains(queue)) {
-                excluded.computeIfAbsent(queue, key -> new LongArrayList()).addLong(number);
+                excluded.computeIfAbsent(queue, _ -> new LongArrayList()).addLong(number);
             }
         }
     }

@@ -216,7 +216,7 @@ public final class LargeTransactionStore implements JournaledState {
                 discardRecovered(transaction);
             }
         }
-        positions.replaceAll((number, position) -> position == 0 ? (Long) checkpointPosition : position);
+        positions.replaceAll((_, position) -> position == 0 ? (Long) checkpointPosition : position);
     }
 
     /**
@@ -235,9 +235,7 @@ public final class LargeTransactionStore implements JournaledState {
     private static boolean hasMessage(LargeTransaction transaction, BodyReference reference) {
         boolean[] isFound = {false};
         for (DestinationSends sends : transaction.parts()) {
-            sends.messages()
-                    .entries()
-                    .visit(reference.number(), reference.priority(), (chunk, index) -> isFound[0] = true);
+            sends.messages().entries().visit(reference.number(), reference.priority(), (_, _) -> isFound[0] = true);
         }
         return isFound[0];
     }

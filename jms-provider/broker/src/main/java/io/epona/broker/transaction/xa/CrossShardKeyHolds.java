@@ -176,7 +176,7 @@ public final class CrossShardKeyHolds {
     }
 
     private boolean hasAnyBefore(long arrival) {
-        return !holds.isEmpty() && holds.get(0).branch.number() <= arrival;
+        return !holds.isEmpty() && holds.getFirst().branch.number() <= arrival;
     }
 
     private DestinationSendGate gateFor(SendKeys keys, long arrival) {

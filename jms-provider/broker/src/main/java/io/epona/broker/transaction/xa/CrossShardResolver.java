@@ -86,7 +86,7 @@ public final class CrossShardResolver {
     public void onPrepare(BranchXid xid, BooleanSupplier isClientConnected) {
         XaBranch branch = store.find(xid);
         if (branch != null && branch.isCoordinatedBy(membership.shard())) {
-            unresolved.computeIfAbsent(xid, key -> new Progress()).isClientConnected = isClientConnected;
+            unresolved.computeIfAbsent(xid, _ -> new Progress()).isClientConnected = isClientConnected;
         }
     }
 

@@ -39,7 +39,7 @@ public final class XaBranchAccessReader {
         Set<Need> needs = new LinkedHashSet<>();
         XaBranchWork work = branch.work();
         work.consumed().keySet().forEach(queue -> needs.add(toReceive(queue)));
-        work.forEachSent((message, send) -> addSend(message, needs));
+        work.forEachSent((message, _) -> addSend(message, needs));
         work.spilledSends().forEach(spilled -> spilled.transaction().parts().forEach(part -> addSpilled(part, needs)));
         for (XaParticipantSession session : branch.associatedSessions()) {
             session.queuesInFlight().forEach(queue -> needs.add(toReceive(queue)));

@@ -57,7 +57,7 @@ public final class XaBranchDeadLetterSender {
 
     /** @param isLast whether this pass quarantines corrupt messages, which the visitor never sees */
     private void forEach(XaBranch branch, Consumer<StoredMessage> visitor, boolean isLast) {
-        branch.work().forEachSent((message, send) -> {
+        branch.work().forEachSent((message, _) -> {
             if (message.isIntact()) {
                 visitor.accept(message);
             } else if (isLast) {

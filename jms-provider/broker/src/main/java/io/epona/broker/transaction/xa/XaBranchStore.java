@@ -44,7 +44,7 @@ public final class XaBranchStore implements JournaledState {
     private long commitLength;
     private final DestinationLookup lookup;
     private final XaOutcomeTable outcomes;
-    private Consumer<XaBranch> onPrepared = branch -> {};
+    private Consumer<XaBranch> onPrepared = _ -> {};
     private final InMemoryMessageStore memory;
     private final LargeTransactionStore transactions;
     private final EpochClock clock;
@@ -154,8 +154,8 @@ public final class XaBranchStore implements JournaledState {
         long[] count = {0};
         for (XaBranch branch : recorded) {
             branch.work()
-                    .forEachSent((message, send) ->
-                            count[0] += lookup.queuesOf(message).contains(queue) ? 1 : 0);
+                    .forEachSent(
+                            (message, _) -> count[0] += lookup.queuesOf(message).contains(queue) ? 1 : 0);
             for (XaBranchWork.SpilledSends spilled : branch.work().spilledSends()) {
                 for (LargeTransaction.DestinationSends sends :
                         spilled.transaction().parts()) {
@@ -213,7 +213,7 @@ public final class XaBranchStore implements JournaledState {
     private void writePrepared(XaBranch branch, JournalEffectWriter effects) {
         XaBranchRecordEncoder to = new XaBranchRecordEncoder(effects);
         try (RecordGroup group = effects.openGroup()) {
-            branch.work().forEachSent((message, send) -> to.sent(branch.number(), message));
+            branch.work().forEachSent((message, _) -> to.sent(branch.number(), message));
             branch.work()
                     .spilledSends()
                     .forEach(spilled ->

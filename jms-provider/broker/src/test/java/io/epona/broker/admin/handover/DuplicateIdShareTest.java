@@ -39,11 +39,11 @@ class DuplicateIdShareTest {
 
     @Test
     void shouldAddTheFirstIdOfASourceToAFullWindow() {
-        assertEquals(ids(0, 1), FULL.ofSecondCopy(ids(0, 1), id -> false));
+        assertEquals(ids(0, 1), FULL.ofSecondCopy(ids(0, 1), _ -> false));
     }
 
     @Test
     void shouldDisplaceLittleOfAWindowThatWasReplacedSinceTheFirstCopy() {
-        assertEquals(ids(62, 64), FULL.ofSecondCopy(ids(0, 64), id -> false));
+        assertEquals(ids(62, 64), FULL.ofSecondCopy(ids(0, 64), _ -> false));
     }
 }

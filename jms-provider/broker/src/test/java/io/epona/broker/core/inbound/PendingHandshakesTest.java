@@ -52,7 +52,7 @@ class PendingHandshakesTest {
 
         connect().hello(1, false, "").read(WelcomeDecoder.TEMPLATE_ID);
 
-        sockets.get(0).hello(2, false, "").read(WelcomeDecoder.TEMPLATE_ID);
+        sockets.getFirst().hello(2, false, "").read(WelcomeDecoder.TEMPLATE_ID);
     }
 
     @Test

@@ -53,7 +53,7 @@ class SendBatchWireTest {
         assertEquals(
                 4,
                 new SendConfirmedDecoder()
-                        .wrapAndApplyHeader(frames.get(0), 0, new MessageHeaderDecoder())
+                        .wrapAndApplyHeader(frames.getFirst(), 0, new MessageHeaderDecoder())
                         .sequence());
         assertEquals(List.of("one", "two", "three", "four"), stored());
     }
@@ -142,7 +142,7 @@ class SendBatchWireTest {
     }
 
     private Journal fillingUp(Journal journal) {
-        InvocationHandler handler = (proxy, method, arguments) ->
+        InvocationHandler handler = (_, method, arguments) ->
                 method.getName().equals("isFull") ? checksUntilFull-- <= 0 : method.invoke(journal, arguments);
         return (Journal)
                 Proxy.newProxyInstance(Journal.class.getClassLoader(), new Class<?>[] {Journal.class}, handler);
@@ -175,7 +175,7 @@ class SendBatchWireTest {
 
     private void assertDisconnected(ErrorCode code) {
         assertTrue(producer.isClosed());
-        NioBuffer frame = producer.take().get(0);
+        NioBuffer frame = producer.take().getFirst();
         assertEquals(
                 code.number(),
                 new DisconnectDecoder()

@@ -77,7 +77,7 @@ class BacklogIndexTest {
             random = new Random(seed);
             DestinationRegistry destinations = new DestinationRegistry(
                     null,
-                    each -> {},
+                    _ -> {},
                     new DeadlineHeap<>(),
                     new QueueMemory(QueueMemorySettings.UNPAGED),
                     policies,

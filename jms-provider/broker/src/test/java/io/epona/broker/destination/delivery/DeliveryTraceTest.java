@@ -23,7 +23,7 @@ class DeliveryTraceTest implements DurabilityListener {
     private static final int LIMIT = 10_000;
     private static final int MANY = 100_000;
 
-    private final MessageQueue orders = new MessageQueue(1, "orders", true, work -> {});
+    private final MessageQueue orders = new MessageQueue(1, "orders", true, _ -> {});
 
     @Override
     public void onDurable(long position) {

@@ -48,7 +48,7 @@ class StorageReleaserTest implements BrokerEventLoop, DurabilityListener, Journa
                 .segmentLength(SEGMENT_LENGTH)
                 .level(DurabilityLevel.OS)
                 .build();
-        journal = SegmentJournal.open(config, view -> {}, this);
+        journal = SegmentJournal.open(config, _ -> {}, this);
         references.open(journal);
         memory.pager().open(this);
     }

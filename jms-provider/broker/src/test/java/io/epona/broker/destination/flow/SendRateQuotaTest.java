@@ -147,7 +147,7 @@ class SendRateQuotaTest implements BrokerEventLoop, DurabilityListener {
     @CsvSource({"1,100", "1,250000", "20,100", "20,5000"})
     void shouldShareTheRateEquallyAmongTheSessionsOfAUser(int sessionCount, int length) {
         List<Sender> senders = IntStream.range(0, sessionCount)
-                .mapToObj(i -> new Sender("alice"))
+                .mapToObj(_ -> new Sender("alice"))
                 .toList();
         flood(5_000, length, senders);
         senders.forEach(sender -> sender.sentBytes = 0);
@@ -163,7 +163,7 @@ class SendRateQuotaTest implements BrokerEventLoop, DurabilityListener {
     @ValueSource(strings = {"idle", "busy in turn", "resumed"})
     void shouldBoundTheDebtOfAPoolOfSessions(String history) {
         List<Sender> pool =
-                IntStream.range(0, 100).mapToObj(i -> new Sender("alice")).toList();
+                IntStream.range(0, 100).mapToObj(_ -> new Sender("alice")).toList();
         for (Sender sender : pool) {
             if (history.equals("busy in turn")) {
                 run(10, () -> sender.trySend(1_000));
@@ -184,7 +184,7 @@ class SendRateQuotaTest implements BrokerEventLoop, DurabilityListener {
 
     @Test
     void shouldGiveABusySessionItsFullCreditBesideIdleOnes() {
-        IntStream.range(0, 100).forEach(i -> new Sender("alice"));
+        IntStream.range(0, 100).forEach(_ -> new Sender("alice"));
         Sender sender = new Sender("alice");
 
         run(200, () -> sender.trySend(RATE / 1_000));
@@ -194,7 +194,7 @@ class SendRateQuotaTest implements BrokerEventLoop, DurabilityListener {
 
     @Test
     void shouldRefundThePrepaidCreditOfAClosedSession() {
-        IntStream.range(0, 100).forEach(i -> new Sender("alice"));
+        IntStream.range(0, 100).forEach(_ -> new Sender("alice"));
 
         run(5_000, () -> {
             Sender sender = new Sender("alice");
@@ -221,7 +221,7 @@ class SendRateQuotaTest implements BrokerEventLoop, DurabilityListener {
     private long reportedUsage() {
         ReportPageBuilder<QuotaRow> page = new ReportPageBuilder<>(RowType.of(QuotaRow.class), 1, null);
         new QuotaReport(accounts).fill(page, "", 0);
-        return (Long) page.rows().get(0)[2];
+        return (Long) page.rows().getFirst()[2];
     }
 
     @Test
@@ -268,7 +268,7 @@ class SendRateQuotaTest implements BrokerEventLoop, DurabilityListener {
     @Test
     void shouldNeverStopAUserWithinTheRateBesideIdleSessionsAndAnotherUsersDebt() {
         new Sender("bob").trySend(100 * RATE);
-        IntStream.range(0, 1_000).forEach(i -> new Sender("alice"));
+        IntStream.range(0, 1_000).forEach(_ -> new Sender("alice"));
         Sender sender = new Sender("alice");
 
         run(10_000, () -> assertTrue(sender.trySend(RATE / 1_000)));
@@ -309,7 +309,7 @@ class SendRateQuotaTest implements BrokerEventLoop, DurabilityListener {
         sender.isResuming = true;
         sender.open();
 
-        IntStream.range(0, 100).forEach(i -> assertTrue(sender.trySend(RATE / 10)));
+        IntStream.range(0, 100).forEach(_ -> assertTrue(sender.trySend(RATE / 10)));
         sender.isResuming = false;
         sender.trySend(RATE / 10);
 

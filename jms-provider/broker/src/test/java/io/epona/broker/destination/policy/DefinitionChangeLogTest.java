@@ -32,7 +32,7 @@ class DefinitionChangeLogTest {
 
         List<Long> kept = times();
         assertTrue(kept.size() > 4_000 && kept.size() < 5_000, "kept=" + kept.size());
-        assertEquals(count - kept.size() + 1, kept.get(0));
+        assertEquals(count - kept.size() + 1, kept.getFirst());
     }
 
     private void restore(String queue, long timeUs) {

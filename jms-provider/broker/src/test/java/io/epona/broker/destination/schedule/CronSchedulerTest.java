@@ -76,7 +76,7 @@ class CronSchedulerTest {
                 settings,
                 new DestinationPolicyResolver(DestinationSettings.DEFAULT),
                 new DeadlineHeap<>(),
-                queue -> {},
+                _ -> {},
                 () -> nowMs);
         BrokerRecovery recovery = new BrokerRecovery(state);
         DurabilityListener listener = new DurabilityListener() {

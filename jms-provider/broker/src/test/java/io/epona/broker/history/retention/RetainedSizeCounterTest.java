@@ -84,7 +84,7 @@ class RetainedSizeCounterTest {
                 settings,
                 new DestinationPolicyResolver(DestinationSettings.DEFAULT),
                 new DeadlineHeap<>(),
-                queue -> {},
+                _ -> {},
                 () -> NOW_MS);
         BrokerRecovery recovery = new BrokerRecovery(state);
         JournalConfig config =
@@ -258,8 +258,7 @@ class RetainedSizeCounterTest {
         return (Journal) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {Journal.class},
-                (proxy, method, arguments) ->
-                        method.getName().equals("reads") ? reads : method.invoke(journal, arguments));
+                (_, method, arguments) -> method.getName().equals("reads") ? reads : method.invoke(journal, arguments));
     }
 
     private void retain(String name) throws Exception {

@@ -12,7 +12,7 @@ final class LongRowHashTableTest {
 
     @BeforeEach
     void addAndFindARow() {
-        table.rebuild(0, row -> true);
+        table.rebuild(0, _ -> true);
         assertEquals(LongRowHashTable.NOT_FOUND, table.find(KEY));
         table.add(KEY);
         table.set(table.find(KEY), 1, 42);
@@ -20,14 +20,14 @@ final class LongRowHashTableTest {
 
     @Test
     void shouldFindARowAgainAfterARebuildHasMovedIt() {
-        table.rebuild(1000, row -> true);
+        table.rebuild(1000, _ -> true);
 
         assertEquals(42, table.get(table.find(KEY), 1));
     }
 
     @Test
     void shouldNotFindARowThatARebuildHasDropped() {
-        table.rebuild(0, row -> false);
+        table.rebuild(0, _ -> false);
 
         assertEquals(LongRowHashTable.NOT_FOUND, table.find(KEY));
     }

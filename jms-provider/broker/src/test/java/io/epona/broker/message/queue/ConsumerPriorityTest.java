@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** Consumer priorities and exclusive consumers. */
 class ConsumerPriorityTest {
-    private final MessageQueue queue = new MessageQueue(1, "orders", true, work -> {});
+    private final MessageQueue queue = new MessageQueue(1, "orders", true, _ -> {});
     private long lastNumber;
 
     private final class Reader implements EntryByEntrySender {

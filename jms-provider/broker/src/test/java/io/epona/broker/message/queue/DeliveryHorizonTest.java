@@ -13,7 +13,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class DeliveryHorizonTest {
-    private final MessageQueue queue = new MessageQueue(1, "orders", true, work -> {});
+    private final MessageQueue queue = new MessageQueue(1, "orders", true, _ -> {});
     private final List<PriorityRanges> journal = new ArrayList<>(List.of(PriorityRanges.ALL));
     private int durableCount = 1;
     private boolean isReviewDue;
@@ -85,8 +85,7 @@ class DeliveryHorizonTest {
     @Test
     void shouldReadOnlyThePagesWithMessagesInFlightAtAShutdown() {
         QueueMemory memory = new QueueMemory(new QueueMemorySettings(8, 4 * 1024, SimulatedScratchFile::new));
-        MessageQueue paged =
-                new MessageQueue(1, QueueName.ofQueue("q"), true, work -> {}, new DeadlineHeap<>(), memory);
+        MessageQueue paged = new MessageQueue(1, QueueName.ofQueue("q"), true, _ -> {}, new DeadlineHeap<>(), memory);
         paged.add(1, 8, 100, 9, 0, 0, QueueEntryAttributes.of(1, false, 0));
         paged.entries().visit(1, 9, paged::lock);
         for (long number = 2; number < 10_000; number++) {

@@ -26,7 +26,7 @@ class DeliveryRunTest {
             1,
             QueueName.ofQueue("orders"),
             true,
-            work -> {},
+            _ -> {},
             new DeadlineHeap<>(),
             new QueueMemory(QueueMemorySettings.UNPAGED));
     private final Verifier verifier = new Verifier();

@@ -18,7 +18,7 @@ class DueOrderTest implements EntryByEntrySender {
     private final QueueMemory memory =
             new QueueMemory(new QueueMemorySettings(CHUNK_CAPACITY, 0, SimulatedScratchFile::new));
     private final DeadlineHeap<QueueEntryChunk> deadlines = new DeadlineHeap<>();
-    private final MessageQueue queue = new MessageQueue(1, QueueName.ofQueue("q"), true, work -> {}, deadlines, memory);
+    private final MessageQueue queue = new MessageQueue(1, QueueName.ofQueue("q"), true, _ -> {}, deadlines, memory);
     private final List<Long> delivered = new ArrayList<>();
 
     @Override

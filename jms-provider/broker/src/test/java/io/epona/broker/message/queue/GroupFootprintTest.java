@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class GroupFootprintTest {
     private static final int MOST_BYTES = 100;
 
-    private final MessageQueue queue = new MessageQueue(1, "orders", true, work -> {});
+    private final MessageQueue queue = new MessageQueue(1, "orders", true, _ -> {});
     private final QueueDispatchTurn turn = new QueueDispatchTurn();
     private final Random random = new Random(1);
     private long lastNumber;

@@ -63,7 +63,7 @@ class GroupModelTest {
             QueueMemory memory = new QueueMemory(
                     new QueueMemorySettings(chunkCapacity, 0, seed % 8 == 0 ? SimulatedScratchFile::new : null));
             compactor = memory.compactor();
-            queue = new MessageQueue(1, QueueName.ofQueue("orders"), true, work -> {}, deadlines, memory);
+            queue = new MessageQueue(1, QueueName.ofQueue("orders"), true, _ -> {}, deadlines, memory);
             queue.setStickyGroups(isSticky);
         }
 
@@ -169,7 +169,7 @@ class GroupModelTest {
             for (QueueEntryChunk chunk = deadlines.pollDue(nowMs); chunk != null; chunk = deadlines.pollDue(nowMs)) {
                 for (int i = 0; i < chunk.size(); i++) {
                     if (chunk.state(i) == QueueEntryState.DELAYED && chunk.dueMs(i) <= nowMs) {
-                        entries.computeIfPresent(chunk.number(i), (n, entry) -> entry.now(QueueEntryState.READY, null));
+                        entries.computeIfPresent(chunk.number(i), (_, entry) -> entry.now(QueueEntryState.READY, null));
                     }
                 }
                 QueueEntryDeadlines.onDeadline(queue, chunk, nowMs, nothingExpires, nothingExpires, nothingExpires);

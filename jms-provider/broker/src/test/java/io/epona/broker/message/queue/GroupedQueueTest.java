@@ -22,7 +22,7 @@ class GroupedQueueTest {
 
     private final DeadlineHeap<QueueEntryChunk> deadlines = new DeadlineHeap<>();
     private final MessageQueue queue = new MessageQueue(
-            1, QueueName.ofQueue("orders"), true, work -> {}, deadlines, new QueueMemory(QueueMemorySettings.UNPAGED));
+            1, QueueName.ofQueue("orders"), true, _ -> {}, deadlines, new QueueMemory(QueueMemorySettings.UNPAGED));
     private long lastNumber;
 
     /** A consumer and its in-flight messages, by delivery id. */

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class MessageQueueTest {
     private static final long ALL_DURABLE = Long.MAX_VALUE;
 
-    private final MessageQueue queue = new MessageQueue(1, "orders", true, work -> {});
+    private final MessageQueue queue = new MessageQueue(1, "orders", true, _ -> {});
     private final List<Long> delivered = new ArrayList<>();
 
     private final class Recorder implements EntryByEntrySender {

@@ -12,7 +12,7 @@ class OrderedQueueInserterTest {
     private static final int TRAITS = QueueEntryAttributes.of(1, false, 0);
     private static final int LENGTH = 10;
 
-    private final MessageQueue queue = new MessageQueue(1, "reader", true, work -> {});
+    private final MessageQueue queue = new MessageQueue(1, "reader", true, _ -> {});
 
     private void insert(long number, long dueMs) {
         OrderedQueueInserter.add(

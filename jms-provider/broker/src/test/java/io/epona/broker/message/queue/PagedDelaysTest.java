@@ -26,7 +26,7 @@ class PagedDelaysTest implements EntryByEntrySender {
     private final QueueMemory memory =
             new QueueMemory(new QueueMemorySettings(CHUNK_CAPACITY, CACHE, SimulatedScratchFile::new));
     private final DeadlineHeap<QueueEntryChunk> deadlines = new DeadlineHeap<>();
-    private final MessageQueue queue = new MessageQueue(1, QueueName.ofQueue("q"), true, work -> {}, deadlines, memory);
+    private final MessageQueue queue = new MessageQueue(1, QueueName.ofQueue("q"), true, _ -> {}, deadlines, memory);
     private final List<Long> due = new ArrayList<>();
     private final List<Long> delivered = new ArrayList<>();
 
@@ -82,7 +82,7 @@ class PagedDelaysTest implements EntryByEntrySender {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldReadOnlyChunksWithDueMessagesForAConsumerThatIsBehind(boolean isSelective) {
-        QueueConsumer consumer = new QueueConsumer(queue, this, isSelective ? (chunk, index) -> true : null);
+        QueueConsumer consumer = new QueueConsumer(queue, this, isSelective ? (_, _) -> true : null);
         queue.attach(consumer);
         consumer.activate();
         consumer.addCredit(COUNT, 1 << 30);

@@ -34,8 +34,8 @@ class PagedQueueTest {
             new QueueMemory(new QueueMemorySettings(QueueEntryChunk.CAPACITY, CACHE, () -> disk));
     private final QueuePager pager = memory.pager();
     private final DeadlineHeap<QueueEntryChunk> deadlines = new DeadlineHeap<>();
-    private final MessageQueue paged = new MessageQueue(1, QueueName.ofQueue("q"), true, work -> {}, deadlines, memory);
-    private final MessageQueue unpaged = new MessageQueue(1, "q", true, work -> {});
+    private final MessageQueue paged = new MessageQueue(1, QueueName.ofQueue("q"), true, _ -> {}, deadlines, memory);
+    private final MessageQueue unpaged = new MessageQueue(1, "q", true, _ -> {});
 
     private static List<String> entries(MessageQueue queue) {
         List<String> entries = new ArrayList<>();
@@ -99,7 +99,7 @@ class PagedQueueTest {
         }
         for (int number = COUNT / 4; number < COUNT / 3; number++) {
             switch (random.nextInt(20)) {
-                case 0 -> ReclaimedMessageLocks.lockNumber(queue, number, (chunk, index) -> {});
+                case 0 -> ReclaimedMessageLocks.lockNumber(queue, number, (_, _) -> {});
                 case 1 -> {
                     int history = DeliveryHistory.of(1 + random.nextInt(0xFFFF), random.nextBoolean());
                     ReclaimedMessageLocks.lockNumber(queue, number, (chunk, index) -> chunk.setHistory(index, history));
@@ -126,7 +126,7 @@ class PagedQueueTest {
 
     private List<MessageQueue> newQueues(int count) {
         return IntStream.range(0, count)
-                .mapToObj(i -> new MessageQueue(2 + i, QueueName.ofQueue("q" + i), true, work -> {}, deadlines, memory))
+                .mapToObj(i -> new MessageQueue(2 + i, QueueName.ofQueue("q" + i), true, _ -> {}, deadlines, memory))
                 .toList();
     }
 
@@ -158,7 +158,7 @@ class PagedQueueTest {
         LongStream.rangeClosed(1, 600)
                 .forEach(number -> queues.forEach(queue -> queue.add(number, 8, 100, PRIORITY, 0, 0, traits)));
         long chunkCount = (long) queues.size()
-                * queues.get(0).entries().lanes[PRIORITY].chunks().size();
+                * queues.getFirst().entries().lanes[PRIORITY].chunks().size();
 
         for (int number = 1; number <= 600; number++) {
             for (MessageQueue queue : queues) {
@@ -171,7 +171,7 @@ class PagedQueueTest {
 
     @Test
     void shouldKeepTheLastChunkOfASlowQueueWhileABusyOneFillsTheCache() {
-        MessageQueue slow = newQueues(1).get(0);
+        MessageQueue slow = newQueues(1).getFirst();
 
         for (int number = 1; number <= 10 * COUNT; number++) {
             (number % 5_000 == 0 ? slow : paged).add(number, 8L * number, 100, PRIORITY, 0, 0, TRAITS);
@@ -277,7 +277,7 @@ class PagedQueueTest {
 
     @Test
     void shouldReturnTheHeapOfSkippedMessagesWhileOthersRemain() {
-        BusyGroupSkippedMessages skipped = new BusyGroupSkippedMessages(memory.deliveryBudget(), paged, number -> true);
+        BusyGroupSkippedMessages skipped = new BusyGroupSkippedMessages(memory.deliveryBudget(), paged, _ -> true);
         long stuck = MessageGroupKey.of(1L << 40, false);
         long busy = MessageGroupKey.of(2L << 40, false);
         for (int number = 1; number <= COUNT; number++) {

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** The state that a consumer reports. */
 class QueueConsumerTest {
-    private final MessageQueue queue = new MessageQueue(1, "orders", true, work -> {});
+    private final MessageQueue queue = new MessageQueue(1, "orders", true, _ -> {});
     private final QueueConsumer consumer = new QueueConsumer(queue, new EntryByEntrySender() {
         @Override
         public boolean isWritable() {
@@ -28,7 +28,7 @@ class QueueConsumerTest {
     }
 
     private void dispatch(long nowMs) {
-        queue.dispatch(new QueueDispatchTurn().begin(Long.MAX_VALUE, nowMs, 1_000, 1, (chunk, index) -> {}));
+        queue.dispatch(new QueueDispatchTurn().begin(Long.MAX_VALUE, nowMs, 1_000, 1, (_, _) -> {}));
     }
 
     @Test

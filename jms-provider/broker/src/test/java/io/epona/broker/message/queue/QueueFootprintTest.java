@@ -38,7 +38,7 @@ class QueueFootprintTest {
     private final QueueMemory memory = new QueueMemory(QueueMemorySettings.UNPAGED);
     private final SparseChunkCompactor compactor = memory.compactor();
     private final MessageQueue queue =
-            new MessageQueue(1, QueueName.ofQueue("orders"), true, work -> {}, deadlines, memory);
+            new MessageQueue(1, QueueName.ofQueue("orders"), true, _ -> {}, deadlines, memory);
     private final List<QueueConsumer> consumers = new ArrayList<>();
     private final List<Long> delivered = new ArrayList<>();
     private final List<Long> deliveryIds = new ArrayList<>();
@@ -141,7 +141,7 @@ class QueueFootprintTest {
     void shouldRequeueABacklogWithoutMemoryPerMessage() {
         QueueConsumer consumer = open(null);
         for (int i = 0; i < 3; i++) {
-            open((chunk, index) -> false);
+            open((_, _) -> false);
         }
         List<Long> numbers =
                 LongStream.rangeClosed(1, BACKLOG).map(i -> 3 * i).boxed().toList();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class RestoredQueueTest {
     private static final int PRIORITY = 4;
 
-    private final MessageQueue queue = new MessageQueue(1, "orders", true, work -> {});
+    private final MessageQueue queue = new MessageQueue(1, "orders", true, _ -> {});
 
     private void restore(long number, long position) {
         queue.recovery().restore(number, position, 100, PRIORITY, 0, 0, QueueEntryAttributes.of(1, false, 0));
@@ -43,7 +43,7 @@ class RestoredQueueTest {
         queue.attach(consumer);
         consumer.activate();
         consumer.addCredit(100_000, 1 << 30);
-        queue.dispatch(new QueueDispatchTurn().begin(Long.MAX_VALUE, 0, 100_000, 1, (chunk, index) -> {}));
+        queue.dispatch(new QueueDispatchTurn().begin(Long.MAX_VALUE, 0, 100_000, 1, (_, _) -> {}));
         return delivered;
     }
 

@@ -44,7 +44,7 @@ class RunEquivalenceTest {
             if (groupCount == 0 && random.nextBoolean()) {
                 memory.deliveryBudget().setLimit(random.nextInt(5_000));
             }
-            queue = new MessageQueue(1, QueueName.ofQueue("orders"), true, work -> {}, new DeadlineHeap<>(), memory);
+            queue = new MessageQueue(1, QueueName.ofQueue("orders"), true, _ -> {}, new DeadlineHeap<>(), memory);
             for (int count = 1 + random.nextInt(3); count > 0; count--) {
                 open();
             }

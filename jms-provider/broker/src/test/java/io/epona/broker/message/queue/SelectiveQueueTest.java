@@ -17,7 +17,7 @@ class SelectiveQueueTest {
     private static final int PRIORITY = 4;
     private static final int LENGTH = 100;
 
-    private final MessageQueue queue = new MessageQueue(1, "orders", true, work -> {});
+    private final MessageQueue queue = new MessageQueue(1, "orders", true, _ -> {});
 
     /** A consumer, its deliveries, and the number of messages it had to evaluate. */
     private final class Reader implements EntryByEntrySender {
@@ -143,7 +143,7 @@ class SelectiveQueueTest {
     @Test
     void shouldServeOthersWhileOneScans() {
         add(1, 10_000, PRIORITY);
-        Reader never = new Reader(number -> false, 10);
+        Reader never = new Reader(_ -> false, 10);
         Reader plain = new Reader(null, 10);
 
         assertEquals(DispatchStopReason.LIMIT, turn(ALL_DURABLE));
@@ -157,8 +157,8 @@ class SelectiveQueueTest {
     @Test
     void shouldShareTheTurnsBetweenScans() {
         add(1, 5_000, PRIORITY);
-        Reader first = new Reader(number -> false, 1);
-        Reader second = new Reader(number -> false, 1);
+        Reader first = new Reader(_ -> false, 1);
+        Reader second = new Reader(_ -> false, 1);
 
         turn(ALL_DURABLE);
         turn(ALL_DURABLE);
@@ -171,7 +171,7 @@ class SelectiveQueueTest {
         for (long number = 1; number <= 100; number++) {
             queue.add(number, number * 8, 16 << 20, PRIORITY, 0, 0, QueueEntryAttributes.of(1, false, 0));
         }
-        Reader never = new Reader(number -> false, 1);
+        Reader never = new Reader(_ -> false, 1);
 
         turn(ALL_DURABLE);
 
@@ -202,7 +202,7 @@ class SelectiveQueueTest {
         assertEquals(8, evaluations[0]);
 
         queue.detach(costly);
-        Reader cheap = new Reader(number -> false, 1);
+        Reader cheap = new Reader(_ -> false, 1);
         queue.dispatch(new QueueDispatchTurn().begin(ALL_DURABLE, 0, 256, 1_000, queue::remove));
         assertTrue(cheap.evaluations > 20 && cheap.evaluations < 40, "evaluations=" + cheap.evaluations);
     }
@@ -269,7 +269,7 @@ class SelectiveQueueTest {
     void shouldDropExpiredMessagesWhileScanning() {
         queue.add(1, 8, LENGTH, PRIORITY, 1_000, 0, QueueEntryAttributes.of(1, false, 0));
         queue.add(2, 16, LENGTH, PRIORITY, 0, 0, QueueEntryAttributes.of(1, false, 0));
-        Reader all = new Reader(number -> true, 10);
+        Reader all = new Reader(_ -> true, 10);
 
         queue.dispatch(new QueueDispatchTurn().begin(ALL_DURABLE, 1_000, 256, 1, queue::remove));
 
@@ -280,7 +280,7 @@ class SelectiveQueueTest {
     @Test
     void shouldForgetAConsumerThatClosesWhileItScans() {
         add(1, 10_000, PRIORITY);
-        Reader never = new Reader(number -> false, 10);
+        Reader never = new Reader(_ -> false, 10);
         Reader even = new Reader(number -> number % 2 == 0, 20_000);
         turn(ALL_DURABLE);
 
@@ -355,7 +355,7 @@ class SelectiveQueueTest {
     void shouldLoseNothingAndScanNothingTwice() {
         long seed = Seeds.any();
         Random random = new Random(seed);
-        LongPredicate[] wants = {number -> number % 3 == 0, number -> number % 5 == 0, number -> true};
+        LongPredicate[] wants = {number -> number % 3 == 0, number -> number % 5 == 0, _ -> true};
         Reader[] readers = {new Reader(wants[0], 0), new Reader(wants[1], 0), new Reader(null, 0)};
         TreeMap<Long, Boolean> ready = new TreeMap<>();
         List<TreeMap<Long, Long>> inFlight = List.of(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());

@@ -35,7 +35,7 @@ final class SelectorQueueFixture {
         this.isIndexed = isIndexed;
         memory = new QueueMemory(
                 new QueueMemorySettings(chunkCapacity, 256L * chunkCapacity, SimulatedScratchFile::new));
-        queue = new MessageQueue(1, QueueName.ofQueue("q"), true, work -> {}, deadlines, memory);
+        queue = new MessageQueue(1, QueueName.ofQueue("q"), true, _ -> {}, deadlines, memory);
     }
 
     private final class Filter implements QueueEntryFilter {

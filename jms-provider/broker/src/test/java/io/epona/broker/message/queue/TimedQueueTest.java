@@ -22,7 +22,7 @@ class TimedQueueTest {
 
     private final DeadlineHeap<QueueEntryChunk> deadlines = new DeadlineHeap<>();
     private final MessageQueue queue = new MessageQueue(
-            1, QueueName.ofQueue("orders"), true, work -> {}, deadlines, new QueueMemory(QueueMemorySettings.UNPAGED));
+            1, QueueName.ofQueue("orders"), true, _ -> {}, deadlines, new QueueMemory(QueueMemorySettings.UNPAGED));
     private final List<Long> delivered = new ArrayList<>();
     private final List<Long> expired = new ArrayList<>();
     private final QueueConsumer consumer = new QueueConsumer(queue, new EntryByEntrySender() {

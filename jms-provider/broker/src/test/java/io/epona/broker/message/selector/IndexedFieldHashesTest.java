@@ -71,7 +71,7 @@ class IndexedFieldHashesTest {
         for (Object wanted : VALUES) {
             MessageSelector selector = MessageSelector.parse("value = " + literal(wanted));
             SelectorEqualityCondition equality =
-                    selector.requiredEqualities(name -> true).get(0).get(0);
+                    selector.requiredEqualities(_ -> true).getFirst().getFirst();
             for (Object value : VALUES) {
                 SampleMessage message = new SampleMessage().with("value", value);
                 if (message.matches(selector)) {

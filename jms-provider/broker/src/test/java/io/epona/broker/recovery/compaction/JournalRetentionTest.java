@@ -15,7 +15,7 @@ class JournalRetentionTest {
 
     private JournalRetention pinnedAt(long position) {
         HistoryArchiver unused = (HistoryArchiver) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {HistoryArchiver.class}, (proxy, method, values) -> false);
+                getClass().getClassLoader(), new Class<?>[] {HistoryArchiver.class}, (_, _, _) -> false);
         return new JournalRetention(journal, () -> position, new SiteStore(), null, null, unused, () -> nowMs);
     }
 

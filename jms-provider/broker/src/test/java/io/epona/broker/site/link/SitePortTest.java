@@ -73,7 +73,7 @@ class SitePortTest {
 
     private SiteConnection logIn() throws IOException, RequestRejectedException {
         SiteConnection connection = new SiteConnection(threads);
-        connection.open(endpoint, endpoint.addresses().get(0));
+        connection.open(endpoint, endpoint.addresses().getFirst());
         return connection;
     }
 
@@ -203,7 +203,7 @@ class SitePortTest {
 
     private LinkFailure.Kind failureAt(SiteEndpoint site) throws IOException {
         try (AgentSearch search = new AgentSearch(site, threads)) {
-            assertEquals(Optional.empty(), search.await(Deadline.in(60_000), failure -> true));
+            assertEquals(Optional.empty(), search.await(Deadline.in(60_000), _ -> true));
             return search.failureKind();
         }
     }

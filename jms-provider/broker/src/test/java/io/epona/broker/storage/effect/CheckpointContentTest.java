@@ -58,7 +58,7 @@ class CheckpointContentTest {
     }
 
     private void write(Consumer<JournalEffectWriter> statements) throws Exception {
-        try (SegmentJournal journal = open(view -> {})) {
+        try (SegmentJournal journal = open(_ -> {})) {
             effects.open(journal);
             effects.versions().activate(EffectsSchemaVersions.SUPPORTED, effects);
             CheckpointWriter writer = journal.beginCheckpoint();
@@ -115,7 +115,7 @@ class CheckpointContentTest {
     void shouldKeepAllStateOfPersistentMessages() throws Exception {
         long seed = Seeds.any();
         Random random = new Random(seed);
-        MessageQueue queue = new MessageQueue(3, "orders", true, work -> {});
+        MessageQueue queue = new MessageQueue(3, "orders", true, _ -> {});
         long number = 0;
         for (int i = 0; i < 50_000; i++) {
             number += 1 + random.nextInt(random.nextInt(100) == 0 ? 1 << 30 : 3);
@@ -132,7 +132,7 @@ class CheckpointContentTest {
 
         write(journalEffectWriter -> writeRuns(queue, journalEffectWriter));
 
-        MessageQueue restored = new MessageQueue(3, "orders", true, work -> {});
+        MessageQueue restored = new MessageQueue(3, "orders", true, _ -> {});
         PackedEntries packed = new PackedEntries();
         MessagesIndexedDecoder run = new MessagesIndexedDecoder();
         read((type, buffer, offset) -> {

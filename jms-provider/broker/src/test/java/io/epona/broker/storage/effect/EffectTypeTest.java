@@ -27,7 +27,7 @@ class EffectTypeTest {
 
     /** A handler, or a part of one, that records the name and the position of each call. */
     private <T> T recorder(Class<T> type) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, args) -> {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, method, args) -> {
             if (args == null) {
                 return recorder(method.getReturnType());
             }

@@ -57,7 +57,7 @@ class EffectsSchemaVersionsTest {
     }
 
     private void write(Runnable writing) throws JournalOpenException {
-        try (SegmentJournal journal = open(view -> {})) {
+        try (SegmentJournal journal = open(_ -> {})) {
             effects.open(journal);
             writing.run();
             journal.flush(DurabilityLevel.FSYNC);
@@ -130,7 +130,7 @@ class EffectsSchemaVersionsTest {
 
     @Test
     void shouldRejectACheckpointBelowTheFloor() throws Exception {
-        try (SegmentJournal journal = open(view -> {})) {
+        try (SegmentJournal journal = open(_ -> {})) {
             effects.open(new JournalEffectSink(journal));
 
             assertThrows(IllegalStateException.class, () -> effects.numbersGiven(1, 1));
@@ -154,7 +154,7 @@ class EffectsSchemaVersionsTest {
 
     @Test
     void shouldRejectALogOfANewerVersionWithoutModifyingIt() throws Exception {
-        try (SegmentJournal journal = open(view -> {})) {
+        try (SegmentJournal journal = open(_ -> {})) {
             writeNewer(new JournalEffectSink(journal));
             journal.flush(DurabilityLevel.FSYNC);
         }
@@ -167,7 +167,7 @@ class EffectsSchemaVersionsTest {
     @Test
     void shouldRejectACheckpointOfANewerVersion() throws Exception {
         write(() -> effects.numbersGiven(1, 1));
-        try (SegmentJournal journal = open(view -> {})) {
+        try (SegmentJournal journal = open(_ -> {})) {
             CheckpointWriter checkpoint = journal.beginCheckpoint();
             CheckpointEffectSink sink = new CheckpointEffectSink(checkpoint);
             writeNewer(sink);

@@ -94,7 +94,7 @@ class IndexedJournalTest implements BrokerEventLoop, DurabilityListener {
     void open() throws Exception {
         JournalConfig config =
                 JournalConfig.builder(directory).segmentLength(SEGMENT_LENGTH).build();
-        journal = SegmentJournal.open(config, record -> {}, this);
+        journal = SegmentJournal.open(config, _ -> {}, this);
         indexedJournal = new IndexedJournal(journal, () -> declared, this);
         indexedJournal.open(directory);
     }
@@ -330,7 +330,7 @@ class IndexedJournalTest implements BrokerEventLoop, DurabilityListener {
     void shouldInterruptASelectorUntilAReaderThreadHasQueriedTheIndex() throws Exception {
         append();
         awaitIndexes();
-        long position = positions("customer = 0").get(0);
+        long position = positions("customer = 0").getFirst();
         journal.reads().attach(this::schedule);
         SelectorIndexPrefilter prefilter = indexedJournal.prefilterFor(MessageSelector.parse("customer = 2"));
         QueueScanBudget budget = new QueueScanBudget();
@@ -419,14 +419,14 @@ class IndexedJournalTest implements BrokerEventLoop, DurabilityListener {
     void shouldReuseIndexesOfAnEarlierIncarnationAndDropOrphans() throws Exception {
         append();
         awaitIndexes();
-        long modified = Files.getLastModifiedTime(indexes().get(0)).toMillis();
+        long modified = Files.getLastModifiedTime(indexes().getFirst()).toMillis();
         close();
         Path orphan = Files.write(directory.resolve("00000000ffffffff.epx"), new byte[1]);
 
         open();
 
         await(() -> records("JMSMessageID = 'ID:17'") < COUNT / 2 && !Files.exists(orphan));
-        assertEquals(modified, Files.getLastModifiedTime(indexes().get(0)).toMillis());
+        assertEquals(modified, Files.getLastModifiedTime(indexes().getFirst()).toMillis());
     }
 
     @Test

@@ -34,7 +34,7 @@ class DiskReserveTest {
         effects.open((Journal) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {Journal.class},
-                (proxy, method, arguments) -> answer(method.getName(), arguments)));
+                (_, method, arguments) -> answer(method.getName(), arguments)));
     }
 
     private Object answer(String method, Object[] arguments) {

@@ -118,12 +118,12 @@ class ColdBacklogTest {
             fill(0);
             // A purge needs the queue's pages. This walk loads them, but none of the messages.
             disk.hold(false);
-            world.admin().delayed(Jobs.NAME).cancel("", COUNT, done -> {});
+            world.admin().delayed(Jobs.NAME).cancel("", COUNT, _ -> {});
             disk.hold(true);
             MessageConsumer consumer = Jobs.open(world, "");
             assertNull(consumer.receive(1_000));
 
-            world.admin().purge(Jobs.NAME, "", COUNT, done -> {});
+            world.admin().purge(Jobs.NAME, "", COUNT, _ -> {});
             Jobs.send(world, COUNT, 1, 0);
             disk.hold(false);
 

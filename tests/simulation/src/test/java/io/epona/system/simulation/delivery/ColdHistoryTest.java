@@ -113,7 +113,7 @@ class ColdHistoryTest {
     void shouldReplayOnceIfTheClientReconnectsWhileParked(boolean isArchived) {
         withHistory(isArchived, () -> {
             whileParked(
-                    () -> fixture.admin().replay(Replay.ofTopic("prices", start, DeliveryFixture.QUEUE), count -> {}),
+                    () -> fixture.admin().replay(Replay.ofTopic("prices", start, DeliveryFixture.QUEUE), _ -> {}),
                     this::reconnect);
 
             assertEquals(ALL, drain(DeliveryFixture.consumer(session)));

@@ -53,7 +53,7 @@ class ColdLastValueTest {
         world.run(() -> {
             replaceDuringRebuild(0);
 
-            world.admin().move(Jobs.NAME, DeliveryFixture.QUEUE, "", 1, done -> {});
+            world.admin().move(Jobs.NAME, DeliveryFixture.QUEUE, "", 1, _ -> {});
 
             assertEquals(List.of(2), Jobs.takeAll(world, DeliveryFixture.QUEUE));
         });
@@ -80,7 +80,7 @@ class ColdLastValueTest {
             delaying.send(value("1"));
             hangColdReads();
 
-            world.admin().delayed(Jobs.NAME).reschedule("", Instant.EPOCH.plusSeconds(1), 1, done -> {});
+            world.admin().delayed(Jobs.NAME).reschedule("", Instant.EPOCH.plusSeconds(1), 1, _ -> {});
             send("2", DeliveryMode.PERSISTENT, 4, 0);
             assertTrue(world.broker().readers().heldCount() > 0);
             world.broker().readers().hold(false);

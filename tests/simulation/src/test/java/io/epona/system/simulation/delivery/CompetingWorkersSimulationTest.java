@@ -151,7 +151,7 @@ class CompetingWorkersSimulationTest {
                     List<Connection> connected = new ArrayList<>();
                     Coroutine.start(crashing, "main", () -> {
                         connected.add(world.connection(crashing, ""));
-                        Jobs.open(connected.get(0).createSession(Session.CLIENT_ACKNOWLEDGE))
+                        Jobs.open(connected.getFirst().createSession(Session.CLIENT_ACKNOWLEDGE))
                                 .receive(100);
                         world.network().kill(crashing, false);
                     });
@@ -177,7 +177,7 @@ class CompetingWorkersSimulationTest {
             MessageConsumer consumer = session.createConsumer(session.createQueue(Jobs.NAME), selector);
             workers.add(style + options);
             if (style == Style.LISTENER || style == Style.LAZY_LISTENER) {
-                consumer.setMessageListener(Jobs.listener((number, job) -> done.addAll(work(worker, job))));
+                consumer.setMessageListener(Jobs.listener((_, job) -> done.addAll(work(worker, job))));
             } else {
                 Coroutine.start(world.process(), "worker" + worker, () -> {
                     while (true) {

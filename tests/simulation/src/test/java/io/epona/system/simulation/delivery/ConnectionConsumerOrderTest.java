@@ -72,7 +72,7 @@ class ConnectionConsumerOrderTest {
             Connection consuming = world.connection(world.process(), "");
             Session session = consuming.createSession(Session.SESSION_TRANSACTED);
             List<String> received = new ArrayList<>();
-            session.setMessageListener(Jobs.listener((number, job) -> {
+            session.setMessageListener(Jobs.listener((_, job) -> {
                 received.add(describe(job));
                 if (received.size() == 1) {
                     world.cutOff(world.process(), 100);

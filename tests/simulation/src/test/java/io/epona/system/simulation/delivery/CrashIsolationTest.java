@@ -146,7 +146,7 @@ class CrashIsolationTest {
                 Coroutine.start(worker, "main", () -> {
                     Connection connection = world.connection(worker, "");
                     for (int i = 0; i < 10; i++) {
-                        Jobs.open(connection.createSession()).setMessageListener(Jobs.listener((number, job) -> {
+                        Jobs.open(connection.createSession()).setMessageListener(Jobs.listener((number, _) -> {
                             inWork.add(number);
                             pass(60_000);
                         }));
@@ -207,7 +207,7 @@ class CrashIsolationTest {
         send(false, POISON + 1, 0);
         restartUntil(() -> crashCount == 4, () -> {
             MessageConsumer consumer = Jobs.open(world.connection(worker, "").createSession());
-            consumer.setMessageListener(Jobs.listener((number, job) -> process(job)));
+            consumer.setMessageListener(Jobs.listener((_, job) -> process(job)));
         });
     }
 

@@ -54,7 +54,7 @@ class GatewayBareNameTest {
 
             assertEquals(1, world.admin().queue(NAME).messages());
             publisher.wire().await(() -> !errors.isEmpty());
-            assertTrue(errors.get(0).contains("address is ambiguous"), errors.get(0));
+            assertTrue(errors.getFirst().contains("address is ambiguous"), errors.getFirst());
         });
     }
 

@@ -117,7 +117,7 @@ class KeptGroupSimulationTest {
                     assertNull(session.createConsumer(session.createQueue(Jobs.NAME), "number < 0")
                             .receiveNoWait());
                 case "receive" -> assertNull(first.receiveNoWait());
-                case "listen" -> first.setMessageListener(job -> {});
+                case "listen" -> first.setMessageListener(_ -> {});
                 default -> first.close();
             }
 

@@ -65,7 +65,7 @@ class MixedReceiversTest {
                 receivers.add(new Receiver(store));
                 send();
             }
-            world.network().onConnected(socket -> socketCount++);
+            world.network().onConnected(_ -> socketCount++);
             for (int step = 0; step < STEPS; step++) {
                 act(pick(receivers), random.nextInt(100));
             }

@@ -137,7 +137,7 @@ class PoisonMessageSimulationTest {
                         }
                     });
                 } else {
-                    consumer.setMessageListener(Jobs.listener((number, job) -> process(session, job)));
+                    consumer.setMessageListener(Jobs.listener((_, job) -> process(session, job)));
                 }
             }
         }
@@ -159,7 +159,7 @@ class PoisonMessageSimulationTest {
                     process(session, job);
                 }
                 session.commit();
-            } catch (JMSException e) {
+            } catch (JMSException _) {
                 session.rollback();
             }
         }

@@ -147,11 +147,11 @@ class PollingTest {
             Session session = world.session(Session.AUTO_ACKNOWLEDGE, options);
             MessageConsumer consumer = session.createConsumer(session.createQueue(Jobs.NAME), "number < 0");
             pollInVain(consumer, 50);
-            long before = sockets.get(0).toBroker().arrivedLength();
+            long before = sockets.getFirst().toBroker().arrivedLength();
 
             pollInVain(consumer, 200);
 
-            long sent = sockets.get(0).toBroker().arrivedLength() - before;
+            long sent = sockets.getFirst().toBroker().arrivedLength() - before;
             assertTrue(sent <= 32, "more than a heartbeat: sent=" + sent);
         });
     }

@@ -129,10 +129,10 @@ class PrefetchRecallTest {
     void shouldTakeTheMessagesBehindAHungListenerForAWorkerThatNeverWaits() {
         world.run(() -> {
             Jobs.send(world, 150, 0);
-            Jobs.open(world, "&prefetchMessages=10").setMessageListener(job -> pass(60_000));
+            Jobs.open(world, "&prefetchMessages=10").setMessageListener(_ -> pass(60_000));
             pass(100);
             List<Integer> done = new ArrayList<>();
-            Jobs.open(world, "&prefetchMessages=10").setMessageListener(Jobs.listener((number, job) -> {
+            Jobs.open(world, "&prefetchMessages=10").setMessageListener(Jobs.listener((number, _) -> {
                 done.add(number);
                 pass(100);
             }));
@@ -161,8 +161,8 @@ class PrefetchRecallTest {
     @Test
     void shouldKeepTheOrderOfEachConsumerOverABriefPause() {
         world.run(() -> {
-            Jobs.open(world, "").setMessageListener(Jobs.listener((number, job) -> pass(number < 20 ? 5 : 0)));
-            Jobs.open(world, "").setMessageListener(job -> {});
+            Jobs.open(world, "").setMessageListener(Jobs.listener((number, _) -> pass(number < 20 ? 5 : 0)));
+            Jobs.open(world, "").setMessageListener(_ -> {});
             Jobs.send(world, 100, 0);
             Jobs.awaitEmpty(world);
 
@@ -174,7 +174,7 @@ class PrefetchRecallTest {
     void shouldRecallNothingFromConsumersThatKeepUp() {
         world.run(() -> {
             for (int i = 0; i < 4; i++) {
-                Jobs.open(world, "").setMessageListener(job -> pass(50));
+                Jobs.open(world, "").setMessageListener(_ -> pass(50));
             }
             for (int i = 0; i < 20; i++) {
                 Jobs.send(world, 2, 0);
@@ -272,7 +272,7 @@ class PrefetchRecallTest {
             List<SimulatedSocket> sockets = new ArrayList<>();
             world.network().onConnected(sockets::add);
             MessageConsumer silent = Jobs.open(world, "");
-            SimulatedSocket socket = sockets.get(0);
+            SimulatedSocket socket = sockets.getFirst();
             List<String> received = new ArrayList<>();
             if (isListening) {
                 silent.setMessageListener(job -> received.add(describe(job)));

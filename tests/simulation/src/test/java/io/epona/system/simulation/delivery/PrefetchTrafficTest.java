@@ -311,7 +311,7 @@ class PrefetchTrafficTest {
             MessageConsumer consumer = Jobs.open(session);
             receive(consumer, 0, 1, 1);
             pass(100);
-            SimulatedStream toClient = sockets.get(0).toClient();
+            SimulatedStream toClient = sockets.getFirst().toClient();
             toClient.breakOffAfter(afterBytes, () -> toClient.reset(0));
 
             session.rollback();

@@ -68,13 +68,13 @@ class RedeliveryCountTest {
         MessageProducer out = session.createProducer(session.createQueue("out"));
         switch (kind) {
             case TRANSACTED ->
-                Jobs.open(session).setMessageListener(Jobs.listener((number, job) -> {
+                Jobs.open(session).setMessageListener(Jobs.listener((_, job) -> {
                     onAttempt.run();
                     out.send(job);
                     session.commit();
                 }));
             case OTHER_SESSION ->
-                Jobs.open(world, "").setMessageListener(Jobs.listener((number, job) -> {
+                Jobs.open(world, "").setMessageListener(Jobs.listener((_, job) -> {
                     onAttempt.run();
                     out.send(job);
                 }));
@@ -96,7 +96,7 @@ class RedeliveryCountTest {
                 out.send(in.receive());
                 xa.end(xid(i), XAResource.TMSUCCESS);
                 xa.commit(xid(i), true);
-            } catch (JMSException e) {
+            } catch (JMSException _) {
                 xa.end(xid(i), i % 2 == 0 ? XAResource.TMFAIL : XAResource.TMSUCCESS);
                 xa.rollback(xid(i));
             } catch (XAException e) {
@@ -351,7 +351,7 @@ class RedeliveryCountTest {
         world.run(() -> {
             world.set(Jobs.NAME, "maxDeliveries", 2);
             Connection target = world.connectTo(world.secondAddress() + "?resumeTimeoutMs=1000");
-            Jobs.open(world, "").setMessageListener(Jobs.listener((number, job) -> {
+            Jobs.open(world, "").setMessageListener(Jobs.listener((_, job) -> {
                 try (Session session = target.createSession()) {
                     session.createProducer(session.createQueue("out")).send(job);
                 }

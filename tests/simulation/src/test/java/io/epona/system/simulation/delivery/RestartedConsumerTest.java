@@ -262,7 +262,7 @@ class RestartedConsumerTest {
 
             assertEquals("1#1", describe(open(session, null, true).receiveNoWait()));
 
-            inWorker(() -> assertDoesNotThrow(branches.get(0)::commit));
+            inWorker(() -> assertDoesNotThrow(branches.getFirst()::commit));
         });
     }
 
@@ -361,7 +361,7 @@ class RestartedConsumerTest {
             freezeWorker();
             Coroutine opening = Coroutine.start(successor, "main", () -> {
                 sessions.add(world.connection(successor, "").createSession());
-                assertThrows(JMSException.class, () -> Jobs.open(sessions.get(0)));
+                assertThrows(JMSException.class, () -> Jobs.open(sessions.getFirst()));
             });
             pass(1_000);
             assertFalse(opening.isOver());
@@ -369,7 +369,7 @@ class RestartedConsumerTest {
             if (isKilled) {
                 world.network().kill(successor, false);
             } else {
-                Coroutine.start(successor, "closer", sessions.get(0)::close);
+                Coroutine.start(successor, "closer", sessions.getFirst()::close);
                 Coroutine.await(opening::isOver);
             }
             pass(10_000);

@@ -131,7 +131,7 @@ class ThrottledBatchTest {
             for (int i = 0; i < 100; i++) {
                 other.createProducer(other.createQueue(QUEUE)).send(other.createMessage());
             }
-            consumer(other).setMessageListener(message -> {});
+            consumer(other).setMessageListener(_ -> {});
             pass(2 * TIMEOUT_MS);
             assertEquals(1, world.timeouts());
         });

@@ -83,7 +83,7 @@ public final class StompClient implements ProtocolClient {
 
     @Override
     public void unsubscribe() throws IOException {
-        write("UNSUBSCRIBE", headers("id:" + subscriptionCount), NO_BODY, error -> {});
+        write("UNSUBSCRIBE", headers("id:" + subscriptionCount), NO_BODY, _ -> {});
         wire.await(receipts::isEmpty);
     }
 

@@ -170,7 +170,7 @@ class PoolCostTest {
         workers.add(worker);
         MessageConsumer consumer = session.createConsumer(session.createQueue(QUEUE));
         if (isListening) {
-            consumer.setMessageListener(job -> worker.work());
+            consumer.setMessageListener(_ -> worker.work());
         } else {
             Coroutine.start(Coroutine.current().process(), "worker", () -> {
                 while (consumer.receive() != null) {

@@ -72,7 +72,7 @@ class CrossShardRetrySimulationTest {
     }
 
     static long retry(EponaAdmin admin, String selector, long limit) throws JMSException {
-        return admin.move("DLQ.orders", "orders", selector, limit, done -> {}).count();
+        return admin.move("DLQ.orders", "orders", selector, limit, _ -> {}).count();
     }
 
     static void assertRetriedOnceInOrder(SimulatedShards shards) throws JMSException {
@@ -124,7 +124,7 @@ class CrossShardRetrySimulationTest {
                     session.createProducer(new EponaQueue("parked")).send(session.createTextMessage("x".repeat(4_000)));
                 }
 
-                long count = admin.move("parked", "orders", "", 50, done -> {}).count();
+                long count = admin.move("parked", "orders", "", 50, _ -> {}).count();
 
                 assertEquals(50, admin.queue("orders").messages());
                 assertEquals(50, count);
@@ -143,7 +143,7 @@ class CrossShardRetrySimulationTest {
                 AtomicBoolean hasMoved = new AtomicBoolean();
                 Executable move = () -> admin.shards().move("queue://orders", List.of(to), false, MoveOptions.DEFAULT);
 
-                admin.move("DLQ.orders", "orders", "", EponaAdmin.NO_LIMIT, done -> {
+                admin.move("DLQ.orders", "orders", "", EponaAdmin.NO_LIMIT, _ -> {
                     long arrived = assertDoesNotThrow(() -> shards.adminOf(to).queue("orders"))
                             .messages();
                     if (arrived > 0 && !hasMoved.getAndSet(true)) {
@@ -166,7 +166,7 @@ class CrossShardRetrySimulationTest {
             try (SimulatedShards shards = new SimulatedShards(false)) {
                 SimulatedBroker broker = shards.broker(shard);
                 shards.run(admin -> failAndMove(shards, admin, 1));
-                Coroutine restart = shards.start(admin -> {
+                Coroutine restart = shards.start(_ -> {
                     Coroutine.await(() -> !broker.isRunning());
                     broker.start();
                 });
@@ -189,7 +189,7 @@ class CrossShardRetrySimulationTest {
         try (SimulatedShards shards = new SimulatedShards(false)) {
             SimulatedBroker broker = shards.broker(0);
             shards.run(admin -> failAndMove(shards, admin, 1));
-            shards.start(admin -> {
+            shards.start(_ -> {
                 Coroutine.await(() -> !broker.isRunning());
                 broker.start();
             });
@@ -217,7 +217,7 @@ class CrossShardRetrySimulationTest {
         try (SimulatedShards shards = new SimulatedShards(hasSupervisors)) {
             shards.run(admin -> {
                 failAndMove(shards, admin, 1);
-                LongConsumer dying = done -> {
+                LongConsumer dying = _ -> {
                     throw new CancellationException();
                 };
                 assertThrows(CancellationException.class, () -> admin.move("DLQ.orders", "orders", "", 2, dying));
@@ -247,8 +247,8 @@ class CrossShardRetrySimulationTest {
                 JMSException refusal = assertThrows(JMSException.class, () -> retry(admin, "", EponaAdmin.NO_LIMIT));
 
                 assertTrue(refusal.getMessage().contains("disk is full"), refusal.getMessage());
-                MessagesHandled moved = admin.purge("orders", "index >= 0", COUNT, done -> {});
-                MessagesHandled left = admin.purge("DLQ.orders", "", COUNT, done -> {});
+                MessagesHandled moved = admin.purge("orders", "index >= 0", COUNT, _ -> {});
+                MessagesHandled left = admin.purge("DLQ.orders", "", COUNT, _ -> {});
                 assertEquals(new MessagesHandled(COUNT - moved.count(), 0), left);
             });
         }

@@ -119,6 +119,6 @@ class DefinitionRepairSimulationTest {
         Session slow = shards.connect().createSession(Session.CLIENT_ACKNOWLEDGE);
         slow.createProducer(slow.createQueue("orders")).send(slow.createMessage());
         slow.createConsumer(slow.createQueue("orders")).receive();
-        admin.shards().move("queue://orders", List.of(0), false, new MoveOptions(Duration.ZERO, true, line -> {}));
+        admin.shards().move("queue://orders", List.of(0), false, new MoveOptions(Duration.ZERO, true, _ -> {}));
     }
 }

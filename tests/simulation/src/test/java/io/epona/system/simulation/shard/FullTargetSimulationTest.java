@@ -131,7 +131,7 @@ class FullTargetSimulationTest {
             fillTarget(session);
             consumeItems(session);
             Coroutine.delay(VirtualScheduler.ms(120_000));
-            assertEquals(0, admin.shards().status().shards().get(0).messages(), "sent on the source");
+            assertEquals(0, admin.shards().status().shards().getFirst().messages(), "sent on the source");
 
             admin.shards().resume(bounded);
 
@@ -152,7 +152,7 @@ class FullTargetSimulationTest {
     /** The second client finds a transfer of the first open, in the step that is for duplicate ids. */
     @Test
     void shouldCountDownAndClaimNoDuplicateIdsWhileATargetIsSlow() {
-        shards.run(admin -> {
+        shards.run(_ -> {
             Session session = shards.connect().createSession(Session.SESSION_TRANSACTED);
             for (int i = 0; i < 40; i++) {
                 Message message = session.createTextMessage("x".repeat(50_000));
@@ -171,7 +171,7 @@ class FullTargetSimulationTest {
             });
             admin.shards().move("queue://orders", List.of(1), false, options);
         });
-        shards.start(admin -> {
+        shards.start(_ -> {
             while (!first.isOver()) {
                 shards.broker(1).stallDisk(VirtualScheduler.ms(3_000));
                 Coroutine.delay(VirtualScheduler.ms(100));
@@ -190,6 +190,6 @@ class FullTargetSimulationTest {
         assertTrue(waits.stream().anyMatch(line -> line.contains("has not finished its handover")), waits::toString);
         assertTrue(waits.stream().noneMatch(line -> line.matches(".*(duplicate ids|schedules).*")), waits::toString);
         assertTrue(waits.stream().noneMatch(line -> line.endsWith("estimatedLeft=0")), waits::toString);
-        assertTrue(waits.get(0).matches(".*: handover estimatedLeft=[12][0-9]"), waits::toString);
+        assertTrue(waits.getFirst().matches(".*: handover estimatedLeft=[12][0-9]"), waits::toString);
     }
 }

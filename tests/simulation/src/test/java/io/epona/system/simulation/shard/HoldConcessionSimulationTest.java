@@ -60,7 +60,7 @@ class HoldConcessionSimulationTest extends MoveScenario {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldKeepATransactionWhoseKeysStay(boolean isOlderThanMove) {
-        shards.run(admin -> assertDoesNotThrow(() -> {
+        shards.run(_ -> assertDoesNotThrow(() -> {
             XASession inDoubt = shards.connect().createXASession();
             inDoubt.getXAResource().start(xid(1), XAResource.TMNOFLAGS);
             send(inDoubt, ORDERS, group(false) + ":1");

@@ -94,7 +94,7 @@ class HoldDeadlineSimulationTest extends MoveScenario {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldRollBackABranchOnlyBeforeItIsPrepared(boolean isPrepared) {
-        shards.run(admin -> assertDoesNotThrow(() -> {
+        shards.run(_ -> assertDoesNotThrow(() -> {
             XASession open = shards.connect().createXASession();
             XAResource resource = open.getXAResource();
             Xid xid = BranchXid.of(1, new byte[] {'h'}, new byte[1]);
@@ -144,7 +144,7 @@ class HoldDeadlineSimulationTest extends MoveScenario {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldLetEachOfSeveralConsumersContinueItsOwnGroupUntilItRecovers(boolean shareConnection) {
-        shards.run(admin -> {
+        shards.run(_ -> {
             Connection shared = shards.connect();
             Map<String, Session> sessions = new TreeMap<>();
             Map<String, MessageConsumer> owners = new TreeMap<>();
@@ -230,7 +230,7 @@ class HoldDeadlineSimulationTest extends MoveScenario {
             Coroutine.start(Coroutine.current().process(), "listener", () -> opened.add(listen(ORDERS)));
 
             pass(PAST_DEADLINE_MS - SOON_MS);
-            assertEquals(List.of(), opened.isEmpty() ? List.of() : opened.get(0));
+            assertEquals(List.of(), opened.isEmpty() ? List.of() : opened.getFirst());
             pass(2 * SOON_MS);
             assertEquals(List.of(List.of("a:1")), opened);
         });
@@ -352,7 +352,7 @@ class HoldDeadlineSimulationTest extends MoveScenario {
 
     @Test
     void shouldGiveNoOtherConsumerAGroupThatASoleOneHasPassed() {
-        shards.run(admin -> {
+        shards.run(_ -> {
             Session session = shards.connect().createSession(EponaJms.INDIVIDUAL_ACKNOWLEDGE);
             MessageConsumer consumer = session.createConsumer(ORDERS);
             send(sender, ORDERS, "a:1");

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MoveHoldSimulationTest extends MoveScenario {
     @Test
     void shouldNotWaitForAnIdleCachedConsumer() {
-        shards.run(admin -> {
+        shards.run(_ -> {
             MessageConsumer idle = shards.connect().createSession().createConsumer(REPORTS);
             send(sender, REPORTS, "first", "second");
             idle.receive();
@@ -53,7 +53,7 @@ class MoveHoldSimulationTest extends MoveScenario {
 
     @Test
     void shouldReleaseEachQueueOnItsOwnAlsoAfterARestartOfTheTarget() {
-        shards.run(admin -> {
+        shards.run(_ -> {
             startJob(REPORTS, "long");
             send(sender, ORDERS, "before");
             Coroutine move = startMove(RULE);
@@ -75,7 +75,7 @@ class MoveHoldSimulationTest extends MoveScenario {
 
     @Test
     void shouldReleaseOneSubscriberWhileAnotherIsIdle() {
-        shards.run(admin -> {
+        shards.run(_ -> {
             Topic news = new EponaTopic("news");
             MessageConsumer idle = shards.connect().createSession().createConsumer(news);
             List<String> texts = listen(news);
@@ -93,7 +93,7 @@ class MoveHoldSimulationTest extends MoveScenario {
 
     @Test
     void shouldHoldOnlyTheGroupOfALongJobAfterTheDeadline() {
-        shards.run(admin -> {
+        shards.run(_ -> {
             Session worker = startJob(ORDERS, "a:1");
             List<String> orders = listen(ORDERS);
             Coroutine move = startMove(RULE);
@@ -132,7 +132,7 @@ class MoveHoldSimulationTest extends MoveScenario {
 
     @Test
     void shouldLetOtherWorkersPassALongJobWithoutAGroup() {
-        shards.run(admin -> {
+        shards.run(_ -> {
             startJob(ORDERS, "long");
             List<String> orders = listen(ORDERS);
             startMove(RULE);
@@ -165,7 +165,7 @@ class MoveHoldSimulationTest extends MoveScenario {
     @ParameterizedTest
     @ValueSource(strings = {"", "a:"})
     void shouldHoldOnlyTheKeysOfAnOpenTransactionAfterTheDeadline(String group) {
-        shards.run(admin -> {
+        shards.run(_ -> {
             Session open = shards.connect().createSession(Session.SESSION_TRANSACTED);
             send(open, ORDERS, group + "1");
             startMove(RULE);
@@ -218,7 +218,7 @@ class MoveHoldSimulationTest extends MoveScenario {
             pass(PAST_DEADLINE_MS);
             List<String> orders = listen(ORDERS);
             HandoverSteps.moveUntil(admin, RULE, 1, "fenced");
-            shards.start(unused -> sendExpiring("paused"));
+            shards.start(_ -> sendExpiring("paused"));
             pass(PAST_DEADLINE_MS);
 
             // The message arrives expired.
@@ -239,7 +239,7 @@ class MoveHoldSimulationTest extends MoveScenario {
             List<String> orders = listen(ORDERS);
             HandoverSteps.fenceOnFirstShard(admin, NAME, 1);
             pass(SOON_MS);
-            shards.start(unused -> sendExpiring("paused"));
+            shards.start(_ -> sendExpiring("paused"));
             pass(PAST_DEADLINE_MS);
             assertEquals(List.of(), orders);
 
@@ -263,7 +263,7 @@ class MoveHoldSimulationTest extends MoveScenario {
             shards.connect().createSession().createConsumer(ORDERS).close();
             send(sender, ORDERS, "a");
             HandoverSteps.moveUntil(admin, RULE, 1, "fenced");
-            shards.start(unused -> send(sender, ORDERS, "b", "c"));
+            shards.start(_ -> send(sender, ORDERS, "b", "c"));
             pass(SOON_MS);
 
             HandoverSteps.retreatOnFirstShard(admin);
@@ -314,7 +314,7 @@ class MoveHoldSimulationTest extends MoveScenario {
             shards.adminOf(0).setQueueProperties(NAME, true, Map.of("duplicateWindow", "8"));
             List<String> orders = listen(ORDERS);
             send(sender, ORDERS, "a:1");
-            shards.start(other -> {
+            shards.start(_ -> {
                 pass(SOON_MS);
                 sendExpiring("fenced");
             });

@@ -26,7 +26,7 @@ abstract class MoveScenario {
     static final String NAME = "billing.orders";
     static final Queue ORDERS = new EponaQueue(NAME);
     static final Queue REPORTS = new EponaQueue("billing.reports");
-    static final MoveOptions BOUNDED = new MoveOptions(Duration.ofMinutes(1), false, line -> {});
+    static final MoveOptions BOUNDED = new MoveOptions(Duration.ofMinutes(1), false, _ -> {});
     static final long SOON_MS = 500;
     static final long PAST_DEADLINE_MS = 3_000;
 
@@ -35,7 +35,7 @@ abstract class MoveScenario {
 
     @BeforeEach
     void connect() {
-        shards.run(admin -> sender = shards.connect().createSession());
+        shards.run(_ -> sender = shards.connect().createSession());
     }
 
     @AfterEach

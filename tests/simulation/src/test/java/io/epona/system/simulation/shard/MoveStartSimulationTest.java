@@ -35,7 +35,7 @@ class MoveStartSimulationTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldContinueAMoveThatHasTimedOutBehindAnOpenTransaction(boolean hasSupervisors) {
-        MoveOptions impatient = new MoveOptions(Duration.ofSeconds(1), false, line -> {});
+        MoveOptions impatient = new MoveOptions(Duration.ofSeconds(1), false, _ -> {});
         try (SimulatedShards shards = new SimulatedShards(hasSupervisors)) {
             shards.run(admin -> {
                 MessageConsumer consumer = shards.connect().createSession().createConsumer(ORDERS);

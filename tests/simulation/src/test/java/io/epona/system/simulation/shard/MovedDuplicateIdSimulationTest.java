@@ -65,7 +65,7 @@ class MovedDuplicateIdSimulationTest {
     }
 
     private Coroutine repeat(String id, int mode) {
-        return shards.start(admin -> {
+        return shards.start(_ -> {
             Session session = shards.connect().createSession(mode);
             send(session, ID, id);
             if (session.getTransacted()) {
@@ -115,7 +115,7 @@ class MovedDuplicateIdSimulationTest {
             }
             send(first, ID, "a");
             HandoverSteps.assign(admin, RULE, 1);
-            Coroutine repeat = shards.start(unused -> {
+            Coroutine repeat = shards.start(_ -> {
                 for (String id : List.of("b", "c", "a", "d")) {
                     Message message = session.createTextMessage(id);
                     message.setStringProperty(ID, id);
@@ -179,7 +179,7 @@ class MovedDuplicateIdSimulationTest {
             List<String> ids = new ArrayList<>();
             for (List<Integer> to : List.of(List.of(0), List.of(0, 1, 2), List.of(1, 2), List.of(0, 2))) {
                 admin.shards().move(RULE, to, false, MoveOptions.DEFAULT);
-                IntStream.range(0, 4).forEach(i -> ids.add("id" + ids.size()));
+                IntStream.range(0, 4).forEach(_ -> ids.add("id" + ids.size()));
                 for (String id : ids) {
                     send(connection.createSession(), key, id);
                 }

@@ -61,7 +61,7 @@ class RemovedShardSimulationTest {
             XASession session = shards.connect().createXASession();
             MessageConsumer consumer = session.createConsumer(ORDERS);
             AtomicBoolean isDrained = new AtomicBoolean();
-            consumer.setMessageListener(message -> Coroutine.await(isDrained::get));
+            consumer.setMessageListener(_ -> Coroutine.await(isDrained::get));
             Coroutine.delay(VirtualScheduler.ms(500));
             admin.shards().drain(1, MoveOptions.DEFAULT);
             isDrained.set(true);

@@ -46,7 +46,7 @@ class ShardReserveSimulationTest {
 
     private void connect(SimulatedShards started) {
         shards = started;
-        shards.run(admin -> sender = shards.connect().createSession());
+        shards.run(_ -> sender = shards.connect().createSession());
     }
 
     @AfterEach
@@ -64,7 +64,7 @@ class ShardReserveSimulationTest {
     @Test
     void shouldKeepServingAfterBodiesThatAlmostFit() {
         connect(new SimulatedShards(false));
-        shards.run(admin -> {
+        shards.run(_ -> {
             MessageConsumer consumer = sender.createConsumer(ORDERS);
             shards.broker(0).setDiskSize(1_216 * KIB);
             for (int kib = 1_040; kib >= 960; kib -= 8) {
@@ -96,7 +96,7 @@ class ShardReserveSimulationTest {
     @ValueSource(ints = {20, 40})
     void shouldRollBackATransactionThatFitsOnlyByItsLength(int count) {
         connect(SimulatedShards.withDefaultLimits());
-        shards.run(admin -> {
+        shards.run(_ -> {
             shards.broker(0).setDiskSize((320L + 33 * count) * KIB);
             sender = shards.connect().createSession(Session.SESSION_TRANSACTED);
             sendAwkwardMessages(count);
@@ -132,7 +132,7 @@ class ShardReserveSimulationTest {
             admin.createQueue("parked");
             sendAwkwardMessages(20);
 
-            assertThrows(ResourceAllocationException.class, () -> admin.move(NAME, "parked", "", 20, count -> {}));
+            assertThrows(ResourceAllocationException.class, () -> admin.move(NAME, "parked", "", 20, _ -> {}));
             receiveOrders(20);
         });
     }
@@ -158,7 +158,7 @@ class ShardReserveSimulationTest {
     @ValueSource(ints = {10, 25})
     void shouldRollBackABranchThatFitsOnlyByItsLength(int secondCount) {
         connect(SimulatedShards.withDefaultLimits());
-        shards.run(admin -> {
+        shards.run(_ -> {
             shards.broker(0).setDiskSize(1_024 * KIB);
             XAException e = assertThrows(XAException.class, () -> prepare(openXaSender(), 10, secondCount));
 
@@ -207,14 +207,14 @@ class ShardReserveSimulationTest {
             sender = shards.connect().createSession();
             if (isCompacted) {
                 fillDisk();
-                admin.purge(REPORTS.getQueueName(), "", Long.MAX_VALUE, purged -> {});
+                admin.purge(REPORTS.getQueueName(), "", Long.MAX_VALUE, _ -> {});
             }
             fillDisk();
 
             assertDoesNotThrow(() -> resource.commit(XID, false));
 
             assertEquals(count, admin.queue(NAME).messages());
-            admin.purge(REPORTS.getQueueName(), "", Long.MAX_VALUE, purged -> {});
+            admin.purge(REPORTS.getQueueName(), "", Long.MAX_VALUE, _ -> {});
             pass(PAST_DEADLINE_MS);
             sendAwkwardMessages(1);
         });
@@ -234,7 +234,7 @@ class ShardReserveSimulationTest {
     @Test
     void shouldNotPrepareABranchWhoseCommitWouldNotFit() {
         connect(SimulatedShards.withDefaultLimits());
-        shards.run(admin -> {
+        shards.run(_ -> {
             shards.broker(0).setDiskSize(1_024 * KIB);
 
             XAException e = assertThrows(XAException.class, () -> prepare(openXaSender(), 10));

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SplitBatchSimulationTest {
     private static final Queue ORDERS = new EponaQueue("orders");
     private static final List<String> BATCH = List.of("first", "second", "third");
-    private static final MoveOptions BOUNDED = new MoveOptions(Duration.ofMinutes(2), false, line -> {});
+    private static final MoveOptions BOUNDED = new MoveOptions(Duration.ofMinutes(2), false, _ -> {});
 
     private final SimulatedShards shards = new SimulatedShards(false);
     private final List<String> batch = new ArrayList<>();
@@ -106,7 +106,7 @@ class SplitBatchSimulationTest {
     @ParameterizedTest
     @CsvSource({"0, blocking, g", "0, blocking,", "0, polling, g", "0, listener, g", "2, blocking, g", "2, listener,"})
     void shouldRecallTheBatchAndRedeliverItInOrder(int mode, String style, String group) {
-        shards.start(admin -> consume(mode, style));
+        shards.start(_ -> consume(mode, style));
         shards.run(admin -> {
             splitBatch(admin, group);
 
@@ -115,14 +115,14 @@ class SplitBatchSimulationTest {
             Coroutine.delay(VirtualScheduler.ms(30_000));
             assertEquals(BATCH, settled, failures::toString);
             assertEquals(1, failures.size(), failures::toString);
-            assertTrue(failures.get(0).contains(ErrorCode.ACK_TIMED_OUT.label()), failures::toString);
+            assertTrue(failures.getFirst().contains(ErrorCode.ACK_TIMED_OUT.label()), failures::toString);
             assertEquals(0, admin.queue("orders").messages());
         });
     }
 
     @Test
     void shouldNotLetHeldMessagesOvertakeTheRecalledOneDespiteARedeliveryDelay() {
-        shards.start(admin -> {
+        shards.start(_ -> {
             MessageConsumer consumer =
                     shards.connect().createSession(Session.SESSION_TRANSACTED).createConsumer(ORDERS);
             while (batch.size() <= BATCH.size()) {
@@ -142,7 +142,7 @@ class SplitBatchSimulationTest {
 
     @Test
     void shouldRollBackAnXaBranchWhoseBatchIsRecalled() {
-        shards.start(admin -> {
+        shards.start(_ -> {
             XASession session = shards.connect().createXASession();
             MessageConsumer consumer = session.createConsumer(ORDERS);
             for (byte attempt = 1; settled.isEmpty(); attempt++) {
@@ -189,7 +189,7 @@ class SplitBatchSimulationTest {
     void shouldRecallABatchWhoseGroupsGoToDifferentShards() {
         shards.run(admin -> {
             Session session = shards.connect().createSession(Session.SESSION_TRANSACTED);
-            session.createConsumer(ORDERS).setMessageListener(message -> batch.add("received"));
+            session.createConsumer(ORDERS).setMessageListener(_ -> batch.add("received"));
             for (int group = 0; group < 10; group++) {
                 send("g" + group, List.of("first"));
             }
@@ -197,7 +197,7 @@ class SplitBatchSimulationTest {
 
             admin.shards().move("queue://orders", List.of(1, 2), false, BOUNDED);
 
-            assertEquals(0, admin.shards().status().shards().get(0).messages());
+            assertEquals(0, admin.shards().status().shards().getFirst().messages());
             assertEquals(10, admin.queue("orders").messages());
         });
     }

@@ -35,6 +35,6 @@ class SupervisedMoveSimulationTest {
 
         lines.removeIf(line -> !line.contains("supervisor is waiting"));
         assertEquals(1, lines.size(), lines::toString);
-        assertTrue(lines.get(0).contains("transaction"), lines::toString);
+        assertTrue(lines.getFirst().contains("transaction"), lines::toString);
     }
 }

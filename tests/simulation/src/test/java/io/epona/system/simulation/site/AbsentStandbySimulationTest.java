@@ -29,9 +29,9 @@ class AbsentStandbySimulationTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldGiveUpTheStandbyBeforeRejectingSends(boolean isCluster) {
-        try (SimulationLog log = new SimulationLog(Level.WARN, line -> {});
+        try (SimulationLog log = new SimulationLog(Level.WARN, _ -> {});
                 SiteWorld world = new SiteWorld(1)) {
-            SiteOperator sites = new SiteOperator(world.scheduler, (kind, details) -> {}, broker -> {}, true);
+            SiteOperator sites = new SiteOperator(world.scheduler, (_, _) -> {}, _ -> {}, true);
             SimulatedBroker primary = world.newBroker(PRIMARY, isCluster);
             SimulatedBroker standby = world.newBroker(STANDBY, false);
             primary.setDiskSize(DISK_SIZE);

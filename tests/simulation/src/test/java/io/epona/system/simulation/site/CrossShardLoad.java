@@ -72,7 +72,7 @@ final class CrossShardLoad {
                     send(session, producer, id, BACKLOG);
                 }
                 for (int id = 1; id <= RING_COUNT; id++) {
-                    send(session, producer, id, RING.get(0));
+                    send(session, producer, id, RING.getFirst());
                 }
             }
         });
@@ -112,7 +112,7 @@ final class CrossShardLoad {
                                     false,
                                     MoveOptions.DEFAULT);
                     pause(500);
-                } catch (JMSException e) {
+                } catch (JMSException _) {
                     // A move needs all shards, and the next one finishes it.
                     pause(2_000);
                 }
@@ -173,7 +173,7 @@ final class CrossShardLoad {
                 session.commit();
                 confirmed.add(id);
                 pause(150);
-            } catch (TransactionRolledBackException e) {
+            } catch (TransactionRolledBackException _) {
                 // A shard was away for longer than the other stays prepared.
                 pause(1_000);
             }

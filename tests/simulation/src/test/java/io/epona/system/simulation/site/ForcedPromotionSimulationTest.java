@@ -55,7 +55,7 @@ class ForcedPromotionSimulationTest {
     }
 
     private void run(long seed) {
-        Consumer<String> trace = Seeds.isReplay() ? LoggerFactory.getLogger("simulation")::warn : line -> {};
+        Consumer<String> trace = Seeds.isReplay() ? LoggerFactory.getLogger("simulation")::warn : _ -> {};
         BiConsumer<String, String> events = (kind, details) -> {
             missing.remove(kind);
             trace.accept(kind + " " + details);

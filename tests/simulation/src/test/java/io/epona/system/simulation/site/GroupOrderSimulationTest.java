@@ -44,7 +44,7 @@ class GroupOrderSimulationTest {
     @TestFactory
     Stream<DynamicTest> shouldKeepEachGroupInOrderThroughFaults() {
         return SeedTests.of(Seeds.soakOr(Seeds.series(1, SEED_COUNT)), seed -> {
-            Consumer<String> trace = Seeds.isReplay() ? LoggerFactory.getLogger("simulation")::warn : line -> {};
+            Consumer<String> trace = Seeds.isReplay() ? LoggerFactory.getLogger("simulation")::warn : _ -> {};
             try (SimulationLog log = new SimulationLog(Level.WARN, trace);
                     SiteWorld world = new SiteWorld(seed)) {
                 new Trial(world, trace).check();
@@ -90,7 +90,7 @@ class GroupOrderSimulationTest {
             this.trace = line -> trace.accept(world.scheduler.nowMs() + " " + line);
             random = world.random;
             sites = new SiteOperator(
-                    world.scheduler, (kind, details) -> this.trace.accept(kind + " " + details), broker -> {}, false);
+                    world.scheduler, (kind, details) -> this.trace.accept(kind + " " + details), _ -> {}, false);
             brokers = List.of(world.newBroker(PORT, random.nextBoolean()), world.newBroker(PORT + 2, false));
             groupCount = 1 + random.nextInt(3);
             hasLongOutages = random.nextInt(3) == 0;
@@ -126,7 +126,7 @@ class GroupOrderSimulationTest {
         }
 
         private void injectFault() {
-            SimulatedBroker primary = brokers.get(brokers.get(0).isServing() ? 0 : 1);
+            SimulatedBroker primary = brokers.get(brokers.getFirst().isServing() ? 0 : 1);
             int stallMs = random.nextInt(20);
             primary.stallDisk(VirtualScheduler.ms(stallMs));
             world.pass(random.nextInt(4));

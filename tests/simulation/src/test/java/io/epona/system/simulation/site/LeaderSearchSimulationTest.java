@@ -27,7 +27,7 @@ class LeaderSearchSimulationTest {
     private static final int ELECTION_MS = 1_200;
 
     private final SiteWorld world = new SiteWorld(1);
-    private final SimulationLog log = new SimulationLog(Level.WARN, line -> {});
+    private final SimulationLog log = new SimulationLog(Level.WARN, _ -> {});
     private final SimulatedBroker cluster = world.newBroker(PORT, true);
     private final List<SimulatedSocket> sockets = new ArrayList<>();
     private final List<JMSContext> contexts = new ArrayList<>();
@@ -88,10 +88,10 @@ class LeaderSearchSimulationTest {
 
         failOverSilently();
 
-        long elapsedMs = timeOf(() -> world.run(() -> send(contexts.get(0))));
+        long elapsedMs = timeOf(() -> world.run(() -> send(contexts.getFirst())));
         assertTrue(elapsedMs < 200, "elapsedMs=" + elapsedMs);
-        world.run(() -> assertNotNull(contexts.get(0)
-                .createConsumer(contexts.get(0).createQueue("orders"))
+        world.run(() -> assertNotNull(contexts.getFirst()
+                .createConsumer(contexts.getFirst().createQueue("orders"))
                 .receive(1_000)));
     }
 
@@ -119,7 +119,7 @@ class LeaderSearchSimulationTest {
         sockets.clear();
 
         cluster.pause(VirtualScheduler.ms(1_900));
-        world.run(() -> send(contexts.get(0)));
+        world.run(() -> send(contexts.getFirst()));
 
         assertTrue(sockets.stream().anyMatch(other::serves), "the other cluster is asked");
         assertTrue(sockets.stream().noneMatch(cluster::serves), "the connection keeps its socket");
@@ -150,7 +150,7 @@ class LeaderSearchSimulationTest {
 
         for (int idleMs = 100; idleMs < 3_000; idleMs += 130) {
             world.pass(idleMs);
-            world.run(() -> send(contexts.get(0)));
+            world.run(() -> send(contexts.getFirst()));
         }
 
         assertEquals(List.of(), sockets);

@@ -113,13 +113,13 @@ class LostSettlementSimulationTest {
             first.open(context);
             first.sendInGroup("m");
             resource.add(context.getXAResource());
-            resource.get(0).start(xid, XAResource.TMNOFLAGS);
+            resource.getFirst().start(xid, XAResource.TMNOFLAGS);
             first.receive();
-            resource.get(0).end(xid, XAResource.TMSUCCESS);
+            resource.getFirst().end(xid, XAResource.TMSUCCESS);
             first.consumer.close();
         });
 
-        assertSecondKeepsMessage(() -> resource.get(0).rollback(xid));
+        assertSecondKeepsMessage(() -> resource.getFirst().rollback(xid));
     }
 
     @Test

@@ -90,7 +90,7 @@ final class PromotionLedger {
 
     Unit begin(String worker) {
         units.add(new Unit(units.size(), worker));
-        return units.get(units.size() - 1);
+        return units.getLast();
     }
 
     /** Returns the id of the new message. */

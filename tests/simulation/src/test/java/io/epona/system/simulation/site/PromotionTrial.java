@@ -53,7 +53,7 @@ final class PromotionTrial implements AutoCloseable {
         world = new SiteWorld(seed);
         random = world.random;
         this.events = events;
-        sites = new SiteOperator(world.scheduler, events, broker -> {}, false);
+        sites = new SiteOperator(world.scheduler, events, _ -> {}, false);
         ledger = new PromotionLedger(events);
         shardCount = 1 + random.nextInt(PromotionLedger.TOPIC_COUNT);
     }
@@ -179,7 +179,7 @@ final class PromotionTrial implements AutoCloseable {
         if (shardCount == 1) {
             sites.promote(standbys);
         } else {
-            int site = sites.pairs().get(0).sites().indexOf(standbys.get(0));
+            int site = sites.pairs().getFirst().sites().indexOf(standbys.getFirst());
             world.run(() -> new ShardCommands(world.scheduler, sites.pairs(), site, ShardCommands.NEVER)
                     .promotion()
                     .run(false));

@@ -80,10 +80,10 @@ final class ShardCommands {
         long dueNs = scheduler.nowNs() + CALL_NS;
         Coroutine.await(() -> !results.isEmpty() || !rejections.isEmpty() || scheduler.nowNs() >= dueNs);
         if (!rejections.isEmpty()) {
-            throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, rejections.get(0));
+            throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, rejections.getFirst());
         } else if (results.isEmpty()) {
             throw new IOException("site does not respond");
         }
-        return results.get(0);
+        return results.getFirst();
     }
 }

@@ -464,7 +464,7 @@ class ShardedSiteSimulationTest {
         world.pass(SiteWorld.GRACE_MS);
         assertEquals(mark, sites.primary(0).status().mark());
         assertEquals(SiteStatus.Lag.NONE, sites.primary(0).status().lag());
-        assertTrue(sites.pairs.get(0).isReplicating());
+        assertTrue(sites.pairs.getFirst().isReplicating());
     }
 
     @Test

@@ -29,7 +29,7 @@ class SilentAddressSimulationTest {
     private final SiteWorld world = new SiteWorld(1);
     private final VirtualScheduler scheduler = world.scheduler;
     private final SimulatedNetwork network = world.network;
-    private final SimulationLog log = new SimulationLog(Level.WARN, line -> {});
+    private final SimulationLog log = new SimulationLog(Level.WARN, _ -> {});
     private final SimulatedBroker broker = world.newBroker(SERVING, false);
     private final List<Connection> connections = new ArrayList<>();
 

@@ -30,9 +30,9 @@ class SiteEpochSimulationTest {
     private static final String URI =
             SiteWorld.address(EAST, WEST) + "?heartbeatMs=500&resumeTimeoutMs=0&connectionsPerSocket=1";
 
-    private final SimulationLog log = new SimulationLog(Level.WARN, line -> {});
+    private final SimulationLog log = new SimulationLog(Level.WARN, _ -> {});
     private final SiteWorld world = new SiteWorld(1);
-    private final SiteOperator sites = new SiteOperator(world.scheduler, (kind, details) -> {}, broker -> {}, false);
+    private final SiteOperator sites = new SiteOperator(world.scheduler, (_, _) -> {}, _ -> {}, false);
     private final SimulatedBroker east = world.newBroker(EAST, false);
     private final SimulatedBroker west = world.newBroker(WEST, false);
     private final EponaRuntime runtime = world.newRuntime(1);
@@ -42,7 +42,7 @@ class SiteEpochSimulationTest {
     @BeforeEach
     void start() {
         sites.add(east, west);
-        west.onStart((process, started) -> shard = started);
+        west.onStart((_, started) -> shard = started);
         east.start();
         sites.startStandbys();
         sites.awaitReplication();
@@ -64,7 +64,7 @@ class SiteEpochSimulationTest {
 
         world.await("told of the loss", () -> !reported.isEmpty());
         world.run(() -> {
-            send(sessions.get(0));
+            send(sessions.getFirst());
             send(connect(URI));
             assertEquals(0, receiveAll(EAST).size());
             assertEquals(2, receiveAll(WEST).size());
@@ -116,7 +116,7 @@ class SiteEpochSimulationTest {
 
     private void isolateEastAndPromoteWest() {
         world.pass(3_000);
-        sites.pairs().get(0).partition(TimeUnit.DAYS.toNanos(1));
+        sites.pairs().getFirst().partition(TimeUnit.DAYS.toNanos(1));
         sites.promote(sites.standbys());
     }
 

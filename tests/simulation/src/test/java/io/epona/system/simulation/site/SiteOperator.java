@@ -100,7 +100,7 @@ public final class SiteOperator {
         } else if (phase == SitePhase.SERVING && status.state().epoch().forced().timeMs() == 0) {
             assertFalse(pair.partnerOf(site).broker().isServing(), "two primaries: " + details);
         } else if (phase == SitePhase.DEMOTED && remainingCount > 0) {
-            events.accept(site == pair.sites().get(0) ? "switchover under load" : "switchback under load", "");
+            events.accept(site == pair.sites().getFirst() ? "switchover under load" : "switchback under load", "");
         } else if (phase == SitePhase.RESTART && status.role() == SiteRole.PRIMARY) {
             events.accept("switchover cancelled", "");
         }
@@ -206,7 +206,7 @@ public final class SiteOperator {
         if (!pairs.isEmpty()) {
             remainingCount = 0;
             scheduler.run(VirtualScheduler.ms(MAX_FAULT_MS));
-            await("command does not end", pair -> !areShardsSwitching);
+            await("command does not end", _ -> !areShardsSwitching);
             awaitPrimaries();
         }
     }

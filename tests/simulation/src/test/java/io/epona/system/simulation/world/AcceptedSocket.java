@@ -12,7 +12,7 @@ public final class AcceptedSocket {
     private static final ByteBuf ERROR_PREFIX = Unpooled.wrappedBuffer("EPONA-".getBytes(StandardCharsets.US_ASCII));
 
     private final SimulatedSocket socket;
-    private Consumer<String> onError = text -> {};
+    private Consumer<String> onError = _ -> {};
     private boolean isLinked;
     private long handoverCount;
     /** When the core closed its connection; 0 unless it did so while the broker was running. */

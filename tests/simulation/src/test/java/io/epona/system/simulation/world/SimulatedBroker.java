@@ -66,7 +66,7 @@ public final class SimulatedBroker {
     /** Null without a second site. */
     private SimulatedSite site;
 
-    private BiConsumer<SimulatedProcess, SupervisedShard> onStart = (started, shard) -> {};
+    private BiConsumer<SimulatedProcess, SupervisedShard> onStart = (_, _) -> {};
     private int node;
     private SimulatedProcess process;
     private SimulatedEventLoop loop;
@@ -141,7 +141,7 @@ public final class SimulatedBroker {
         return () -> {
             JournalEffectWriter effects = new JournalEffectWriter(Durability.FSYNC);
             try {
-                Journal restored = copy.open(view -> {}, new DurabilityListener() {
+                Journal restored = copy.open(_ -> {}, new DurabilityListener() {
                     @Override
                     public void onDurable(long position) {
                         // The caller polls the writer.

@@ -30,7 +30,7 @@ final class SimulatedChannel extends AbstractChannel implements DuplexChannel {
     private final SocketAddress remote;
     private final SimulatedStream input;
     private final SimulatedStream output;
-    private Consumer<ByteBuf> tap = bytes -> {};
+    private Consumer<ByteBuf> tap = _ -> {};
     private boolean isOpen = true;
     private boolean isOutputShutdown;
 

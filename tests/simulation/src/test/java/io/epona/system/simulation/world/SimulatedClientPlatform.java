@@ -95,7 +95,7 @@ public final class SimulatedClientPlatform implements ClientPlatform {
                 return;
             }
             Coroutine own = Coroutine.current();
-            whenComplete((result, failure) -> own.unpark());
+            whenComplete((_, _) -> own.unpark());
             while (!isDone()) {
                 own.park(Long.MAX_VALUE);
             }

@@ -25,7 +25,7 @@ public final class SimulatedNetwork {
 
     private final VirtualScheduler scheduler;
     private final List<SimulatedSocket> sockets = new ArrayList<>();
-    private Consumer<SimulatedSocket> onConnected = socket -> {};
+    private Consumer<SimulatedSocket> onConnected = _ -> {};
     private Runnable onRecall;
     private final Map<Integer, Listener> listeners = new HashMap<>();
 
@@ -83,7 +83,7 @@ public final class SimulatedNetwork {
     }
 
     void listen(int port, Transports.Endpoint endpoint) {
-        listen(port, loopOf(endpoint), (channel, socket) -> Transports.initialize(channel, false, endpoint));
+        listen(port, loopOf(endpoint), (channel, _) -> Transports.initialize(channel, false, endpoint));
     }
 
     void listen(int port, SimulatedEventLoop loop, BiConsumer<SimulatedChannel, SimulatedSocket> initializer) {

@@ -30,7 +30,7 @@ public final class SimulatedProcess {
         while (isAlive && scheduler.nowNs() >= pausedUntilNs && !overdue.isEmpty()) {
             try {
                 overdue.remove().run();
-            } catch (SimulatedCrash e) {
+            } catch (SimulatedCrash _) {
                 assert !isAlive : "crash of another process";
             }
         }

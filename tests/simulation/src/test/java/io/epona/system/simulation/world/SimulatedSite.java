@@ -21,8 +21,8 @@ public final class SimulatedSite {
     private final VirtualScheduler scheduler;
     private final SimulatedBroker broker;
     private boolean startsAsStandby;
-    private Consumer<SimulatedProcess> onOpened = opened -> {};
-    private Consumer<SitePhase> onPhase = next -> {};
+    private Consumer<SimulatedProcess> onOpened = _ -> {};
+    private Consumer<SitePhase> onPhase = _ -> {};
 
     /** These are null before the broker's first start. */
     private SimulatedProcess process;
@@ -82,7 +82,7 @@ public final class SimulatedSite {
     }
 
     private void attach() {
-        agent.attach((delayMs, task) -> process.after(VirtualScheduler.ms(delayMs), () -> dispatch(own -> task.run())));
+        agent.attach((delayMs, task) -> process.after(VirtualScheduler.ms(delayMs), () -> dispatch(_ -> task.run())));
     }
 
     /** Like {@link #call}, and reports why the command was rejected. */

@@ -148,7 +148,7 @@ public final class SimulatedSitePair {
 
         private void respond(long own, SiteAgent agent, Supplier<SiteResponse> call, List<SiteResponse> responses) {
             SiteResponse last = call.get();
-            if (agent.parkIfAwaitingRead(() -> partner.call(same -> respond(own, agent, call, responses)))) {
+            if (agent.parkIfAwaitingRead(() -> partner.call(_ -> respond(own, agent, call, responses)))) {
                 return;
             }
             responses.add(last);
@@ -164,7 +164,7 @@ public final class SimulatedSitePair {
                 responses.add(last);
             }
             responses.replaceAll(SimulatedSitePair.this::mayDamage);
-            transmit(() -> end(own, hasRecords(responses.get(0)), asking -> responses.forEach(asking::onResponse)));
+            transmit(() -> end(own, hasRecords(responses.getFirst()), asking -> responses.forEach(asking::onResponse)));
         }
 
         private void end(long own, boolean isBusy, Consumer<SiteAgent> outcome) {

@@ -102,7 +102,7 @@ class AdministrationRandomTest {
     }
 
     private void send(String queue) {
-        List<Integer> messages = model.computeIfAbsent(queue, name -> new ArrayList<>());
+        List<Integer> messages = model.computeIfAbsent(queue, _ -> new ArrayList<>());
         int count = 1 + random.nextInt(MAX_MESSAGES);
         for (int i = 0; i < count; i++) {
             int index = ++lastIndex;
@@ -121,7 +121,7 @@ class AdministrationRandomTest {
             long expected = messages.stream().filter(index -> index % 2 == 1).count();
             assertEquals(
                     expected,
-                    admin.purge(queue, "isOdd", EponaAdmin.NO_LIMIT, done -> {}).count(),
+                    admin.purge(queue, "isOdd", EponaAdmin.NO_LIMIT, _ -> {}).count(),
                     this::seed);
             messages.removeIf(index -> index % 2 == 1);
         }
@@ -140,7 +140,7 @@ class AdministrationRandomTest {
         int limit = 1 + random.nextInt(MAX_MESSAGES);
         List<Integer> source = model.get(from);
         List<Integer> moved = new ArrayList<>(source.subList(0, Math.min(limit, source.size())));
-        assertEquals(moved.size(), admin.move(from, to, "", limit, done -> {}).count(), this::seed);
+        assertEquals(moved.size(), admin.move(from, to, "", limit, _ -> {}).count(), this::seed);
         source.subList(0, moved.size()).clear();
         model.get(to).addAll(moved);
     }

@@ -130,10 +130,10 @@ class AdministrationTest extends JmsTest {
             assertEquals(2, topic.messages());
             List<SubscriptionInfo> subscriptions = admin.subscriptions("news");
             assertEquals(1, subscriptions.size());
-            assertEquals("client", subscriptions.get(0).clientId());
-            assertEquals("sub", subscriptions.get(0).name());
-            assertEquals(1, subscriptions.get(0).messages());
-            assertEquals(0, subscriptions.get(0).consumers());
+            assertEquals("client", subscriptions.getFirst().clientId());
+            assertEquals("sub", subscriptions.getFirst().name());
+            assertEquals(1, subscriptions.getFirst().messages());
+            assertEquals(0, subscriptions.getFirst().consumers());
             received.acknowledge();
         }
         assertThrows(InvalidDestinationException.class, () -> admin.subscriptions("none"));
@@ -263,21 +263,20 @@ class AdministrationTest extends JmsTest {
             send("orders", 10);
             assertNotNull(consumer.receive(TIMEOUT_MS));
 
-            assertEquals(2, admin.purge("orders", "index < 5", 2, count -> {}).count());
+            assertEquals(2, admin.purge("orders", "index < 5", 2, _ -> {}).count());
             assertEquals(
                     2,
-                    admin.purge("orders", "index < 5", EponaAdmin.NO_LIMIT, count -> {})
+                    admin.purge("orders", "index < 5", EponaAdmin.NO_LIMIT, _ -> {})
                             .count());
 
             assertEquals(6, admin.queue("orders").messages());
             assertEquals(
-                    5,
-                    admin.purge("orders", "", EponaAdmin.NO_LIMIT, count -> {}).count());
+                    5, admin.purge("orders", "", EponaAdmin.NO_LIMIT, _ -> {}).count());
             assertEquals(1, admin.queue("orders").messages(), "the one in flight");
         }
-        assertThrows(InvalidSelectorException.class, () -> admin.purge("orders", "index <", 1, count -> {}));
-        assertThrows(InvalidDestinationException.class, () -> admin.purge("none", "", 1, count -> {}));
-        assertThrows(IllegalStateException.class, () -> admin.purge("orders", "", 0, count -> {}));
+        assertThrows(InvalidSelectorException.class, () -> admin.purge("orders", "index <", 1, _ -> {}));
+        assertThrows(InvalidDestinationException.class, () -> admin.purge("none", "", 1, _ -> {}));
+        assertThrows(IllegalStateException.class, () -> admin.purge("orders", "", 0, _ -> {}));
         restartBroker();
         assertEquals(List.of("text 4"), drain("orders"));
     }
@@ -316,7 +315,7 @@ class AdministrationTest extends JmsTest {
 
         assertEquals(
                 1,
-                admin.move("from", "a queue with a longer name", "", EponaAdmin.NO_LIMIT, count -> {})
+                admin.move("from", "a queue with a longer name", "", EponaAdmin.NO_LIMIT, _ -> {})
                         .count());
 
         restartBroker();
@@ -347,16 +346,16 @@ class AdministrationTest extends JmsTest {
                 .setProperty("index", 10)
                 .send(context.createQueue("from"), "volatile");
 
-        assertEquals(2, admin.move("from", "to", "index > 2", 2, count -> {}).count());
+        assertEquals(2, admin.move("from", "to", "index > 2", 2, _ -> {}).count());
         assertEquals(
                 1,
-                admin.move("from", "to", "index = 10", EponaAdmin.NO_LIMIT, count -> {})
+                admin.move("from", "to", "index = 10", EponaAdmin.NO_LIMIT, _ -> {})
                         .count());
 
         assertEquals(8, admin.queue("from").messages());
         assertEquals(List.of("text 3", "text 4", "volatile"), drain("to"));
-        assertThrows(InvalidDestinationException.class, () -> admin.move("from", "from", "", 1, count -> {}));
-        assertThrows(InvalidDestinationException.class, () -> admin.move("from", "none", "", 1, count -> {}));
+        assertThrows(InvalidDestinationException.class, () -> admin.move("from", "from", "", 1, _ -> {}));
+        assertThrows(InvalidDestinationException.class, () -> admin.move("from", "none", "", 1, _ -> {}));
     }
 
     @Test
@@ -365,8 +364,7 @@ class AdministrationTest extends JmsTest {
         try (JMSConsumer consumer = context.createConsumer(context.createQueue("to"))) {
             assertEquals(
                     3,
-                    admin.move("from", "to", "", EponaAdmin.NO_LIMIT, count -> {})
-                            .count());
+                    admin.move("from", "to", "", EponaAdmin.NO_LIMIT, _ -> {}).count());
 
             assertEquals("text 0", consumer.receiveBody(String.class, TIMEOUT_MS));
             assertEquals("text 1", consumer.receiveBody(String.class, TIMEOUT_MS));
@@ -380,8 +378,7 @@ class AdministrationTest extends JmsTest {
         restartBroker();
 
         assertEquals(1, admin.queue("orders").messages());
-        assertEquals(
-                1, admin.purge("orders", "", EponaAdmin.NO_LIMIT, count -> {}).count());
+        assertEquals(1, admin.purge("orders", "", EponaAdmin.NO_LIMIT, _ -> {}).count());
     }
 
     @Test

@@ -67,8 +67,8 @@ class AdministratorsTest extends JmsTest {
                         () -> admin.createTopic("t"),
                         () -> admin.deleteQueue("q", true),
                         () -> admin.deleteTopic("t", true),
-                        () -> admin.purge("q", "", 1, count -> {}),
-                        () -> admin.move("q", "r", "", 1, count -> {}));
+                        () -> admin.purge("q", "", 1, _ -> {}),
+                        () -> admin.move("q", "r", "", 1, _ -> {}));
                 for (Executable attempt : attempts) {
                     JMSException e = assertThrows(JMSSecurityException.class, attempt);
                     assertEquals("EPONA-6003", e.getErrorCode());
@@ -107,7 +107,7 @@ class AdministratorsTest extends JmsTest {
 
     private void decide(String user, Decision decision) throws Exception {
         ResumableConnection resumableConnection = ResumableConnection.connect(
-                new BrokerUriAndCredentials(EponaUri.parse(uri()), Credentials.of(user, "secret")), failure -> {});
+                new BrokerUriAndCredentials(EponaUri.parse(uri()), Credentials.of(user, "secret")), _ -> {});
         try {
             resumableConnection.handshake("");
             decision.by(resumableConnection.openSession(false).branches());

@@ -30,7 +30,7 @@ class BrokerIdentityTest extends SmallSegmentsTest {
         try (EponaAdmin admin = EponaAdmin.connect(uri)) {
             admin.forEachRow(ReportType.IDENTITY.name(), "", ReportType.IDENTITY.reading(rows::add));
         }
-        return rows.get(0).brokerId();
+        return rows.getFirst().brokerId();
     }
 
     private static void succeed(String... arguments) {

@@ -38,7 +38,7 @@ class BulkLimitTest extends JmsTest {
         }
         proxy = new FrameProxy(URI.create(uri()).getPort());
         AtomicBoolean isLost = new AtomicBoolean();
-        proxy.rule((isToBroker, template, frame) -> {
+        proxy.rule((_, template, frame) -> {
             boolean isFirstResponse = template == MessagesHandledDecoder.TEMPLATE_ID && !isLost.getAndSet(true);
             return isFirstResponse || isLost.get() && nowMs() < reconnectFromMs ? 0 : frame.limit();
         });
@@ -52,12 +52,12 @@ class BulkLimitTest extends JmsTest {
     }
 
     private long queued() throws JMSException {
-        return admin.purge("q", "", EponaAdmin.NO_LIMIT, count -> {}).count();
+        return admin.purge("q", "", EponaAdmin.NO_LIMIT, _ -> {}).count();
     }
 
     @Test
     void shouldStopAndSayThatTheCountIsUnknown() throws Exception {
-        JMSException e = assertThrows(JMSException.class, () -> admin.purge("q", "", 10, count -> {}));
+        JMSException e = assertThrows(JMSException.class, () -> admin.purge("q", "", 10, _ -> {}));
 
         assertTrue(e.getMessage().contains("handledAtLeast=0 handledAtMost=10"), e.getMessage());
         assertEquals(QUEUED - 10, queued());
@@ -67,7 +67,7 @@ class BulkLimitTest extends JmsTest {
     void shouldContinueWithWhatIsCertainlyLeftOfTheLimit() throws Exception {
         admin.createQueue("target");
 
-        JMSException e = assertThrows(JMSException.class, () -> admin.move("q", "target", "", 1_500, count -> {}));
+        JMSException e = assertThrows(JMSException.class, () -> admin.move("q", "target", "", 1_500, _ -> {}));
 
         assertTrue(e.getMessage().contains("handledAtLeast=500 handledAtMost=1500"), e.getMessage());
         assertEquals(QUEUED - 1_500, queued());
@@ -75,7 +75,7 @@ class BulkLimitTest extends JmsTest {
 
     @Test
     void shouldSucceedIfTheQueueEndsBeforeTheLimit() throws Exception {
-        admin.purge("q", "", QUEUED + 1, count -> {});
+        admin.purge("q", "", QUEUED + 1, _ -> {});
 
         assertEquals(0, queued());
     }
@@ -85,11 +85,10 @@ class BulkLimitTest extends JmsTest {
         DelayedMessages delayed = sendDelayed(5);
 
         JMSException e = assertThrows(
-                JMSException.class,
-                () -> delayed.reschedule("", Instant.ofEpochMilli(nowMs() - HOUR_MS), 2, count -> {}));
+                JMSException.class, () -> delayed.reschedule("", Instant.ofEpochMilli(nowMs() - HOUR_MS), 2, _ -> {}));
 
         assertTrue(e.getMessage().contains("handledAtLeast=0 handledAtMost=2"), e.getMessage());
-        assertEquals(3, delayed.cancel("", EponaAdmin.NO_LIMIT, count -> {}).count());
+        assertEquals(3, delayed.cancel("", EponaAdmin.NO_LIMIT, _ -> {}).count());
     }
 
     @Test
@@ -98,9 +97,9 @@ class BulkLimitTest extends JmsTest {
         long dueMs = nowMs() + 300;
         reconnectFromMs = dueMs + 1;
 
-        assertThrows(JMSException.class, () -> delayed.reschedule("", Instant.ofEpochMilli(dueMs), 2, count -> {}));
+        assertThrows(JMSException.class, () -> delayed.reschedule("", Instant.ofEpochMilli(dueMs), 2, _ -> {}));
 
-        assertEquals(3, delayed.cancel("", EponaAdmin.NO_LIMIT, count -> {}).count());
+        assertEquals(3, delayed.cancel("", EponaAdmin.NO_LIMIT, _ -> {}).count());
     }
 
     @Test
@@ -109,7 +108,7 @@ class BulkLimitTest extends JmsTest {
 
         assertEquals(
                 2,
-                delayed.reschedule("", Instant.ofEpochMilli(nowMs() + 2 * HOUR_MS), 2, count -> {})
+                delayed.reschedule("", Instant.ofEpochMilli(nowMs() + 2 * HOUR_MS), 2, _ -> {})
                         .count());
     }
 

@@ -55,9 +55,9 @@ class FieldLimitsTest extends JmsTest {
             List<Executable> requests = List.of(
                     () -> admin.createQueue(TOO_LONG),
                     () -> admin.destinations(TOO_LONG),
-                    () -> admin.purge("q", TOO_LONG, 1, count -> {}),
+                    () -> admin.purge("q", TOO_LONG, 1, _ -> {}),
                     () -> admin.setQueueProperties("q", true, Map.of("pauseReason", TOO_LONG)),
-                    () -> admin.forEachRow("messageTrace", TOO_LONG, row -> {}),
+                    () -> admin.forEachRow("messageTrace", TOO_LONG, _ -> {}),
                     () -> admin.createSchedule(schedule("body", Protocol.MAX_FRAME_LENGTH, 0)),
                     () -> admin.createSchedule(schedule("properties", 0, Protocol.MAX_GROUP_COUNT + 1)),
                     () -> EponaJms.isStored(connection, TOO_LONG));

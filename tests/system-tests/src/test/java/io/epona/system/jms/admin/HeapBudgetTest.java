@@ -163,7 +163,7 @@ class HeapBudgetTest extends JmsTest {
         MessageProducer sender = late.createProducer(late.createQueue("deep"));
         sender.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
 
-        assertEquals(0, fill(i -> sender.send(late.createTextMessage("late"))));
+        assertEquals(0, fill(_ -> sender.send(late.createTextMessage("late"))));
 
         drain("deep", count);
     }
@@ -279,9 +279,9 @@ class HeapBudgetTest extends JmsTest {
     void shouldRejectSessionsConsumersAndTemporaryQueuesUntilTheirConnectionCloses() throws Exception {
         Destination queue = session.createQueue("orders");
         List<Growth> growths = List.of(
-                i -> connection.createSession(),
-                i -> session.createConsumer(queue),
-                i -> session.createTemporaryQueue());
+                _ -> connection.createSession(),
+                _ -> session.createConsumer(queue),
+                _ -> session.createTemporaryQueue());
         for (Growth growth : growths) {
             assertTrue(fill(growth) > 20);
             close();

@@ -63,7 +63,7 @@ class MessageSweepTest extends XaTest {
 
     private MessagesHandled purge(String queue) throws JMSException {
         try (EponaAdmin admin = EponaAdmin.connect(uri())) {
-            return admin.purge(queue, "", EponaAdmin.NO_LIMIT, count -> {});
+            return admin.purge(queue, "", EponaAdmin.NO_LIMIT, _ -> {});
         }
     }
 
@@ -71,7 +71,7 @@ class MessageSweepTest extends XaTest {
     private MessagesHandled move(String queue, String target) throws JMSException {
         try (EponaAdmin admin = EponaAdmin.connect(uri())) {
             admin.createQueue(target);
-            return admin.move(queue, target, "", EponaAdmin.NO_LIMIT, count -> {});
+            return admin.move(queue, target, "", EponaAdmin.NO_LIMIT, _ -> {});
         }
     }
 
@@ -176,7 +176,7 @@ class MessageSweepTest extends XaTest {
         assertEquals(new MessagesHandled(1, 0), move("slow.orders", "orders"));
 
         assertEquals(1, queue("orders").delayed());
-        admin(admin -> admin.delayed("orders").reschedule("", Instant.ofEpochMilli(nowMs()), 1, count -> {}));
+        admin(admin -> admin.delayed("orders").reschedule("", Instant.ofEpochMilli(nowMs()), 1, _ -> {}));
         try (Connection connection = connect();
                 Session session = connection.createSession()) {
             Message received =
@@ -223,9 +223,9 @@ class MessageSweepTest extends XaTest {
             receive(last, 1);
 
             admin(admin -> {
-                assertEquals(new MessagesHandled(1, 1), admin.purge("orders", "", 1, count -> {}));
-                assertEquals(new MessagesHandled(1, 1), admin.purge("orders", "index > 0", 9, count -> {}));
-                assertEquals(new MessagesHandled(0, 2), admin.purge("orders", "", 9, count -> {}));
+                assertEquals(new MessagesHandled(1, 1), admin.purge("orders", "", 1, _ -> {}));
+                assertEquals(new MessagesHandled(1, 1), admin.purge("orders", "index > 0", 9, _ -> {}));
+                assertEquals(new MessagesHandled(0, 2), admin.purge("orders", "", 9, _ -> {}));
             });
         }
     }
@@ -239,7 +239,7 @@ class MessageSweepTest extends XaTest {
             XASession session = connection.createXASession();
             committed = prepareTransfer(session, "in", "in", "sent");
             rolledBack = prepareTransfer(session, "in", "in", "never sent");
-            admin(admin -> assertEquals(new MessagesHandled(1, 2), admin.purge("in", "", 1, count -> {})));
+            admin(admin -> assertEquals(new MessagesHandled(1, 2), admin.purge("in", "", 1, _ -> {})));
         }
         restartBroker();
 

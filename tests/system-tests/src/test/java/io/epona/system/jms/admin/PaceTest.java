@@ -46,7 +46,7 @@ class PaceTest extends JmsTest {
     /** Subscribes with a listener that is slow to process each message. */
     private static CountDownLatch follow(Connection connection, int count) throws JMSException {
         CountDownLatch missing = new CountDownLatch(count);
-        subscribe(connection.createSession()).setMessageListener(message -> {
+        subscribe(connection.createSession()).setMessageListener(_ -> {
             LockSupport.parkNanos(TimeUnit.MICROSECONDS.toNanos(50));
             missing.countDown();
         });

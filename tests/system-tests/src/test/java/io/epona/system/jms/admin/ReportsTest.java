@@ -69,13 +69,13 @@ class ReportsTest extends JmsTest {
                 assertEquals("text 3", consumer.receiveBody(String.class, TIMEOUT_MS));
                 context.commit();
             }
-            admin.purge("orders", "", EponaAdmin.NO_LIMIT, count -> {});
+            admin.purge("orders", "", EponaAdmin.NO_LIMIT, _ -> {});
         }
 
         assertEquals("received=6 acknowledged=3 redelivered=1 deadLettered=1 expired=1", traffic("queue://orders"));
         assertEquals("messages=1 deadLetterQueue=true", counts("queue://DLQ.orders", "messages", "deadLetterQueue"));
         assertEquals("messages=0 deadLetterQueue=false", counts("queue://orders", "messages", "deadLetterQueue"));
-        Map<String, Object> status = rows("status").get(0);
+        Map<String, Object> status = rows("status").getFirst();
         assertEquals(List.of(6L, 3L), List.of(status.get("received"), status.get("acknowledged")));
     }
 
@@ -104,7 +104,7 @@ class ReportsTest extends JmsTest {
             context.createProducer().send(queue, "now");
             long sentMs = nowMs();
             restartBroker();
-            long ageMs = (long) rows("destinations").get(0).get("oldestMs");
+            long ageMs = (long) rows("destinations").getFirst().get("oldestMs");
 
             assertTrue(ageMs >= nowMs() - sentMs - 1_000 && ageMs <= nowMs() - startMs, "ageMs=" + ageMs);
         }
@@ -173,13 +173,13 @@ class ReportsTest extends JmsTest {
             second.createConsumer(second.createQueue("a"));
             second.createConsumer(second.createQueue("b"));
 
-            Map<String, Object> status = rows("status").get(0);
+            Map<String, Object> status = rows("status").getFirst();
 
             // The requesting client has a connection and a session, too.
             assertEquals(2L, status.get("connections"));
             assertEquals(2L, status.get("consumers"));
         }
-        Map<String, Object> status = rows("status").get(0);
+        Map<String, Object> status = rows("status").getFirst();
         assertEquals(
                 List.of(1L, 1L, 0L),
                 List.of(status.get("connections"), status.get("sessions"), status.get("consumers")));

@@ -74,7 +74,7 @@ class RescheduleTest extends JmsTest {
 
     private long reschedule(String selector, Instant due) throws JMSException {
         return admin.delayed("jobs")
-                .reschedule(selector, due, EponaAdmin.NO_LIMIT, count -> {})
+                .reschedule(selector, due, EponaAdmin.NO_LIMIT, _ -> {})
                 .count();
     }
 
@@ -124,9 +124,7 @@ class RescheduleTest extends JmsTest {
         send("tomorrow", DAY_MS, 4);
         assertEquals(
                 1,
-                admin.delayed("jobs")
-                        .cancel("", EponaAdmin.NO_LIMIT, count -> {})
-                        .count());
+                admin.delayed("jobs").cancel("", EponaAdmin.NO_LIMIT, _ -> {}).count());
         restart();
         assertEquals("ready", receive());
         assertEquals(0, reschedule("", null));
@@ -134,7 +132,7 @@ class RescheduleTest extends JmsTest {
             assertNull(consumer.receiveNoWait());
         }
         JMSException e =
-                assertThrows(JMSException.class, () -> admin.delayed("nobody").forEach(row -> {}));
+                assertThrows(JMSException.class, () -> admin.delayed("nobody").forEach(_ -> {}));
         assertTrue(e.getMessage().contains("no such queue"), e.getMessage());
     }
 }

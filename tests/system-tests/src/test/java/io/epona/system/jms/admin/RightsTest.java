@@ -139,7 +139,7 @@ class RightsTest extends JmsTest {
                             new Schedule("bills", "0 3 * * *", ZoneId.of("UTC"), "queue://orders.new", "")));
             assertThrows(
                     JMSSecurityException.class,
-                    () -> desk.delayed("orders.new").cancel("", EponaAdmin.NO_LIMIT, count -> {}));
+                    () -> desk.delayed("orders.new").cancel("", EponaAdmin.NO_LIMIT, _ -> {}));
             assertTrue(EponaJms.isStored(connection, id), "who has the id may ask");
         }
     }
@@ -277,14 +277,14 @@ class RightsTest extends JmsTest {
                     desk.destinations("").stream().map(DestinationInfo::name).toList());
             assertEquals(List.of(), shop.destinations(""));
             assertEquals(4, admin.destinations("").size());
-            desk.move("desk.a", "desk.b", "", 1, count -> {});
+            desk.move("desk.a", "desk.b", "", 1, _ -> {});
             desk.deleteQueue("desk.a", true);
             List<Executable> attempts = List.of(
                     () -> desk.createQueue("orders.x"),
                     () -> desk.deleteQueue("orders", false),
-                    () -> desk.purge("orders", "", 1, count -> {}),
-                    () -> desk.move("desk.b", "orders", "", 1, count -> {}),
-                    () -> desk.move("orders", "desk.b", "", 1, count -> {}),
+                    () -> desk.purge("orders", "", 1, _ -> {}),
+                    () -> desk.move("desk.b", "orders", "", 1, _ -> {}),
+                    () -> desk.move("orders", "desk.b", "", 1, _ -> {}),
                     () -> shop.deleteQueue("orders.new", false));
             for (Executable attempt : attempts) {
                 JMSException e = assertThrows(JMSSecurityException.class, attempt);

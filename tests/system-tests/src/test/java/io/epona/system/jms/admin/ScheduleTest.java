@@ -58,9 +58,9 @@ class ScheduleTest extends SmallSegmentsTest {
         try (EponaAdmin admin = EponaAdmin.connect(uri())) {
             List<Map<String, Object>> rows = schedules(admin);
             assertEquals(1, rows.size());
-            assertEquals("nightly", rows.get(0).get("name"));
-            assertEquals("queue://jobs", rows.get(0).get("destination"));
-            assertEquals(0L, (Long) rows.get(0).get("nextMs") % (60 * MINUTE_MS));
+            assertEquals("nightly", rows.getFirst().get("name"));
+            assertEquals("queue://jobs", rows.getFirst().get("destination"));
+            assertEquals(0L, (Long) rows.getFirst().get("nextMs") % (60 * MINUTE_MS));
         }
     }
 }

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.function.Executable;
 
 /** Listing, browsing, purging and deleting single durable subscriptions through the Java API. */
 class SubscriptionAdministrationTest extends XaTest {
-    private static final LongConsumer QUIET = count -> {};
+    private static final LongConsumer QUIET = _ -> {};
     private static final long SMALL_HEAP = 1024 * 1024;
 
     /** Takes effect at the next start. */

@@ -62,7 +62,7 @@ class ClientHeapShortageTest extends JmsTest {
                 while (true) {
                     ballast = new Object[] {ballast, new byte[200]};
                 }
-            } catch (OutOfMemoryError e) {
+            } catch (OutOfMemoryError _) {
                 LockSupport.parkNanos(durationNs);
                 ballast = null;
             }
@@ -70,7 +70,7 @@ class ClientHeapShortageTest extends JmsTest {
 
         private Connection connect(String uri) throws JMSException {
             Connection connection = new EponaConnectionFactory(uri + "?prefetchMessages=20").createConnection();
-            connection.setExceptionListener(e -> failures.release());
+            connection.setExceptionListener(_ -> failures.release());
             for (int i = 0; i < 4; i++) {
                 Session session = connection.createSession(Session.SESSION_TRANSACTED);
                 session.createConsumer(session.createQueue("in")).setMessageListener(each -> forward(session, each));
@@ -85,7 +85,7 @@ class ClientHeapShortageTest extends JmsTest {
                     session.createProducer(session.createQueue("out")).send(message);
                     session.commit();
                     forwarded.release();
-                } catch (JMSException | OutOfMemoryError e) {
+                } catch (JMSException | OutOfMemoryError _) {
                     session.rollback();
                 }
             } catch (JMSException e) {

@@ -60,7 +60,7 @@ class ListenerContainerShutdownTest extends JmsTest {
         proxy = new FrameProxy(URI.create(uri()).getPort());
         container.setDestinationName("in");
         container.setReceiveTimeout(50);
-        container.setErrorHandler(failure -> {});
+        container.setErrorHandler(_ -> {});
     }
 
     @AfterEach
@@ -97,7 +97,7 @@ class ListenerContainerShutdownTest extends JmsTest {
     }
 
     private void freeze() {
-        proxy.rule((isToBroker, template, frame) -> {
+        proxy.rule((_, _, frame) -> {
             thawed.join();
             return frame.limit();
         });
@@ -111,7 +111,7 @@ class ListenerContainerShutdownTest extends JmsTest {
         CompletableFuture<Void> injected = new CompletableFuture<>();
         container.setSessionTransacted(isTransacted);
         container.setConcurrentConsumers(CONSUMERS);
-        start(NO_TIMEOUTS + "&prefetchMessages=" + prefetch, (message, session) -> {
+        start(NO_TIMEOUTS + "&prefetchMessages=" + prefetch, (_, _) -> {
             received.release();
             injected.join();
         });
@@ -138,7 +138,7 @@ class ListenerContainerShutdownTest extends JmsTest {
         simple.setConnectionFactory(new EponaConnectionFactory(proxy.uri() + NO_TIMEOUTS));
         simple.setDestinationName("in");
         simple.setSessionTransacted(true);
-        simple.setMessageListener((SessionAwareMessageListener<Message>) (message, session) -> {
+        simple.setMessageListener((SessionAwareMessageListener<Message>) (_, _) -> {
             received.countDown();
             thawed.join();
         });
@@ -158,7 +158,7 @@ class ListenerContainerShutdownTest extends JmsTest {
     void shouldStopWhenIdleWhileTheBrokerIsDown() throws Exception {
         CountDownLatch received = new CountDownLatch(1);
         container.setSessionTransacted(true);
-        start(NO_TIMEOUTS, (message, session) -> {
+        start(NO_TIMEOUTS, (_, session) -> {
             session.commit();
             received.countDown();
         });

@@ -96,7 +96,7 @@ class ConnectionConsumerRecallTest extends JmsTest {
                 idle.acquireUninterruptibly();
                 return pool.getServerSession();
             };
-            connection.setExceptionListener(e -> failed.countDown());
+            connection.setExceptionListener(_ -> failed.countDown());
             connection.createConnectionConsumer(queue, null, busy, 1);
             connection.start();
             assertNotNull(heard.poll(TIMEOUT_MS, TimeUnit.MILLISECONDS));

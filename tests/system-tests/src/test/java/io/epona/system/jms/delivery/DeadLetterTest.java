@@ -251,7 +251,7 @@ class DeadLetterTest extends JmsTest {
 
             List<?> shown = all(session.createBrowser(dead, selector).getEnumeration());
             assertEquals(1, shown.size());
-            assertEquals("poison", text((Message) shown.get(0)));
+            assertEquals("poison", text((Message) shown.getFirst()));
             assertEquals("poison", text(session.createConsumer(dead, selector).receive(TIMEOUT_MS)));
         }
     }

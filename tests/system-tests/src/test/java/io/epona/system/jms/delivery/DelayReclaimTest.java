@@ -89,8 +89,8 @@ class DelayReclaimTest extends JmsTest {
             assertNull(session.createConsumer(slow).receiveNoWait());
             List<?> shown = all(session.createBrowser(slow).getEnumeration());
             assertEquals(1, shown.size());
-            assertEquals("returned", text((Message) shown.get(0)));
-            assertEquals(2, ((Message) shown.get(0)).getIntProperty("JMSXDeliveryCount"));
+            assertEquals("returned", text((Message) shown.getFirst()));
+            assertEquals(2, ((Message) shown.getFirst()).getIntProperty("JMSXDeliveryCount"));
         }
     }
 

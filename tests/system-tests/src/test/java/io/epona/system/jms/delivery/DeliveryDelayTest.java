@@ -128,7 +128,7 @@ class DeliveryDelayTest extends JmsTest {
             List<?> shown = all(session.createBrowser(queue).getEnumeration());
 
             assertEquals(1, shown.size());
-            assertEquals("now", text((Message) shown.get(0)));
+            assertEquals("now", text((Message) shown.getFirst()));
         }
     }
 

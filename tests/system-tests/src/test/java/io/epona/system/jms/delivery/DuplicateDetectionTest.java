@@ -83,7 +83,7 @@ class DuplicateDetectionTest extends JmsTest {
             JMSConsumer consumer = context.createConsumer(source);
             context.createProducer().send(destination, "-1");
             List<Integer> ids = new ArrayList<>();
-            while (ids.isEmpty() || ids.get(ids.size() - 1) >= 0) {
+            while (ids.isEmpty() || ids.getLast() >= 0) {
                 Message message = consumer.receive(TIMEOUT_MS);
                 assertNotNull(message, "after " + ids);
                 ids.add(Integer.valueOf(message.getBody(String.class)));
@@ -353,7 +353,7 @@ class DuplicateDetectionTest extends JmsTest {
 
         int kept = ID_LIMIT - ID_LIMIT / 64;
         String fields = "\"duplicateIds\":" + kept + ",\"duplicateWindow\":20000,\"effectiveDuplicateWindow\":" + kept;
-        assertTrue(json.out().get(0).contains(fields), json::toString);
-        assertFalse(text.out().get(0).contains("uplicate"), text::toString);
+        assertTrue(json.out().getFirst().contains(fields), json::toString);
+        assertFalse(text.out().getFirst().contains("uplicate"), text::toString);
     }
 }

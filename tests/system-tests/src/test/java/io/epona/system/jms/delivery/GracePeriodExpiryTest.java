@@ -170,7 +170,7 @@ class GracePeriodExpiryTest extends XaTest {
         consumer.receive(TIMEOUT_MS);
         Message second = consumer.receive(TIMEOUT_MS);
         proxy.leadTo(Ports.next());
-        proxy.rule((isToBroker, template, frame) -> template == CommitDecoder.TEMPLATE_ID ? 0 : frame.limit());
+        proxy.rule((_, template, frame) -> template == CommitDecoder.TEMPLATE_ID ? 0 : frame.limit());
         FutureTask<Void> acknowledgement = new FutureTask<>(() -> {
             second.acknowledge();
             return null;

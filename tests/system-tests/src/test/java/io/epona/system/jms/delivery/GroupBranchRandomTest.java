@@ -127,7 +127,7 @@ class GroupBranchRandomTest extends XaTest {
             worker.reopen();
         } else if (branch == null || choice < 4 && open.size() < 4) {
             open.add(new Branch(worker));
-            work(open.get(open.size() - 1), XAResource.TMNOFLAGS);
+            work(open.getLast(), XAResource.TMNOFLAGS);
         } else if (choice < 6 && !branch.isPrepared) {
             work(branch, XAResource.TMJOIN);
         } else if (choice < 7 && !branch.isPrepared && !branch.groups.isEmpty()) {
@@ -178,7 +178,7 @@ class GroupBranchRandomTest extends XaTest {
             worker.consumer.close();
         }
         for (int left = GROUPS * EACH - Arrays.stream(next).sum(); left > 0; left--) {
-            Message message = workers.get(0).consumer.receive(TIMEOUT_MS);
+            Message message = workers.getFirst().consumer.receive(TIMEOUT_MS);
             assertNotNull(message, "next=" + Arrays.toString(next));
             check(message);
         }

@@ -45,7 +45,7 @@ class ManyQueuesTest extends JmsTest implements CompletionListener {
 
     private void onMessage(String name, Message message) {
         try {
-            received.computeIfAbsent(name, key -> new ArrayList<>()).add(message.getIntProperty("round"));
+            received.computeIfAbsent(name, _ -> new ArrayList<>()).add(message.getIntProperty("round"));
         } catch (JMSException e) {
             throw new IllegalStateException(e);
         }
@@ -82,7 +82,7 @@ class ManyQueuesTest extends JmsTest implements CompletionListener {
             }
 
             // Closing one consumer does not affect the others, and its queue keeps new messages.
-            consumers.get(0).close();
+            consumers.getFirst().close();
             sendAll(sender);
             assertTrue(receipts.tryAcquire(ROUND_COUNT * (QUEUE_COUNT - 1), TIMEOUT_MS, TimeUnit.MILLISECONDS));
             Session other = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);

@@ -292,7 +292,7 @@ class RedeliveryTest extends JmsTest {
             List<?> shown = all(session.createBrowser(queue).getEnumeration());
 
             assertEquals(1, shown.size());
-            assertFalse(text((Message) shown.get(0)).isEmpty());
+            assertFalse(text((Message) shown.getFirst()).isEmpty());
         }
     }
 }

@@ -72,7 +72,7 @@ class ResentPublishTest extends JmsTest {
     /** Cuts the publisher off, from the first frame of this type on. */
     private CompletableFuture<?> publishAndCutAt(int lostTemplate) throws Exception {
         CompletableFuture<Void> cut = new CompletableFuture<>();
-        proxy.rule((isToBroker, template, frame) -> {
+        proxy.rule((_, template, frame) -> {
             if (template == lostTemplate) {
                 cut.complete(null);
             }

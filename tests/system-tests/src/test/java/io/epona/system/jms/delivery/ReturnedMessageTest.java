@@ -224,7 +224,7 @@ class ReturnedMessageTest extends JmsTest {
         produce(WORK, ID);
         CountDownLatch calls = new CountDownLatch(3);
         try (JMSContext worker = context.createContext(JMSContext.AUTO_ACKNOWLEDGE)) {
-            worker.createConsumer(WORK).setMessageListener(message -> {
+            worker.createConsumer(WORK).setMessageListener(_ -> {
                 if (calls.getCount() > 1) {
                     produce(WORK, ID);
                 }

@@ -142,8 +142,8 @@ class RouteTest extends JmsTest {
                     .send(ORDERS, "m1");
         }
 
-        Message original = browse("orders").get(0);
-        Message copy = browse("audit").get(0);
+        Message original = browse("orders").getFirst();
+        Message copy = browse("audit").getFirst();
         assertEquals(new EponaQueue("audit"), copy.getJMSDestination());
         assertEquals("queue://orders", copy.getStringProperty("JMS_Epona_RoutedFrom"));
         assertNull(original.getStringProperty("JMS_Epona_RoutedFrom"));
@@ -159,9 +159,9 @@ class RouteTest extends JmsTest {
 
         try (JMSContext context = context(JMSContext.AUTO_ACKNOWLEDGE)) {
             context.createProducer()
-                    .send(new EponaQueue("forwarded"), browse("audit").get(0));
+                    .send(new EponaQueue("forwarded"), browse("audit").getFirst());
         }
-        assertNull(browse("forwarded").get(0).getStringProperty("JMS_Epona_RoutedFrom"));
+        assertNull(browse("forwarded").getFirst().getStringProperty("JMS_Epona_RoutedFrom"));
         assertQueued("done");
         assertEquals(
                 0, epona("messages", "move", "queue://audit", "queue://done").exitCode());
@@ -452,7 +452,7 @@ class RouteTest extends JmsTest {
     @Test
     void shouldLimitTheRoutesOfADestination() throws Exception {
         Map<String, String> routes =
-                IntStream.range(0, 40).boxed().collect(Collectors.toMap(i -> "route." + i, i -> "copy queue://audit"));
+                IntStream.range(0, 40).boxed().collect(Collectors.toMap(i -> "route." + i, _ -> "copy queue://audit"));
         try (EponaAdmin admin = EponaAdmin.connect(uri())) {
             admin.setQueueProperties("orders", true, routes);
         }

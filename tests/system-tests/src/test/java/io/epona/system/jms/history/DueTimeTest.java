@@ -26,7 +26,7 @@ class DueTimeTest extends HistoryFixture {
     }
 
     private void reschedule(String selector, long dueMs) throws JMSException {
-        admin.delayed("jobs").reschedule(selector, Instant.ofEpochMilli(dueMs), EponaAdmin.NO_LIMIT, count -> {});
+        admin.delayed("jobs").reschedule(selector, Instant.ofEpochMilli(dueMs), EponaAdmin.NO_LIMIT, _ -> {});
     }
 
     @Test
@@ -43,8 +43,8 @@ class DueTimeTest extends HistoryFixture {
         admin.createQueue("replayed");
         admin.createQueue("moved");
 
-        admin.replay(Replay.ofQueue("jobs", start).into("replayed"), count -> {});
-        admin.move("jobs", "moved", "", EponaAdmin.NO_LIMIT, count -> {});
+        admin.replay(Replay.ofQueue("jobs", start).into("replayed"), _ -> {});
+        admin.move("jobs", "moved", "", EponaAdmin.NO_LIMIT, _ -> {});
         restart();
 
         for (String queue : List.of("replayed", "moved")) {
@@ -65,7 +65,7 @@ class DueTimeTest extends HistoryFixture {
         List<Object> due = duesMs("jobs");
         assertEquals(1, due.size());
 
-        admin.move("jobs", "moved", "", EponaAdmin.NO_LIMIT, count -> {});
+        admin.move("jobs", "moved", "", EponaAdmin.NO_LIMIT, _ -> {});
 
         assertEquals(due, duesMs("moved"));
     }
@@ -75,7 +75,7 @@ class DueTimeTest extends HistoryFixture {
         admin.setQueueProperties("jobs", true, Map.of("expiryQueue", "expired"));
         MessageConsumer consumer = session.createConsumer(session.createQueue("expired"));
         long dueMs = nowMs() + 300;
-        send(session.createQueue("jobs"), 0, 1, (producer, message) -> {
+        send(session.createQueue("jobs"), 0, 1, (producer, _) -> {
             producer.setDeliveryDelay(300);
             producer.setTimeToLive(1);
         });

@@ -40,19 +40,19 @@ class ExactHistoryTest extends HistoryFixture {
     }
 
     private List<Integer> replayed(Instant from) throws JMSException {
-        admin.replay(Replay.ofQueue("orders", from).into("again"), count -> {});
+        admin.replay(Replay.ofQueue("orders", from).into("again"), _ -> {});
         return indexes("again");
     }
 
     private void fillSegments(int count) throws JMSException {
-        send(session, session.createQueue("filler"), 0, 13 * count, LENGTH, (producer, message) -> {});
+        send(session, session.createQueue("filler"), 0, 13 * count, LENGTH, (_, _) -> {});
         session.commit();
-        admin.purge("filler", "", EponaAdmin.NO_LIMIT, purged -> {});
+        admin.purge("filler", "", EponaAdmin.NO_LIMIT, _ -> {});
     }
 
     private Session sendLarge(int from) throws JMSException {
         Session large = connection.createSession(Session.SESSION_TRANSACTED);
-        send(large, orders, from, from + LARGE_COUNT, LENGTH, (producer, message) -> {});
+        send(large, orders, from, from + LARGE_COUNT, LENGTH, (_, _) -> {});
         // Its frames are ahead of this commit.
         send(session.createQueue("filler"), 0, 1);
         return large;
@@ -73,9 +73,8 @@ class ExactHistoryTest extends HistoryFixture {
         send(orders, 1, 2);
         sendForTomorrow(orders, 2);
         sendForTomorrow(orders, 3);
-        admin.delayed("orders").cancel("index = 2", EponaAdmin.NO_LIMIT, count -> {});
-        admin.delayed("orders")
-                .reschedule("index = 3", Instant.ofEpochMilli(nowMs()), EponaAdmin.NO_LIMIT, count -> {});
+        admin.delayed("orders").cancel("index = 2", EponaAdmin.NO_LIMIT, _ -> {});
+        admin.delayed("orders").reschedule("index = 3", Instant.ofEpochMilli(nowMs()), EponaAdmin.NO_LIMIT, _ -> {});
         fillSegments(hasCheckpoint ? 5 : 0);
 
         for (int run = 0; run < 2; run++) {
@@ -97,7 +96,7 @@ class ExactHistoryTest extends HistoryFixture {
         admin.deleteQueue("orders", true);
         admin.createQueue("orders");
 
-        JMSException e = assertThrows(JMSException.class, () -> admin.continueReplay(replay, number, count -> {}));
+        JMSException e = assertThrows(JMSException.class, () -> admin.continueReplay(replay, number, _ -> {}));
 
         assertEquals("EPONA-2007", e.getErrorCode());
     }
@@ -110,7 +109,7 @@ class ExactHistoryTest extends HistoryFixture {
         long number = admin.beginReplay(replay);
         fillSegments(6);
 
-        assertEquals(10, admin.continueReplay(replay, number, count -> {}));
+        assertEquals(10, admin.continueReplay(replay, number, _ -> {}));
 
         assertEquals(range(0, 10), indexes("again"));
         awaitReclaim(session);
@@ -124,7 +123,7 @@ class ExactHistoryTest extends HistoryFixture {
         restart();
         awaitReclaim(session);
 
-        JMSException e = assertThrows(JMSException.class, () -> admin.continueReplay(replay, number, count -> {}));
+        JMSException e = assertThrows(JMSException.class, () -> admin.continueReplay(replay, number, _ -> {}));
 
         assertEquals("EPONA-5003", e.getErrorCode());
     }
@@ -170,9 +169,9 @@ class ExactHistoryTest extends HistoryFixture {
     void shouldKeepALargeTransactionThatASubscriptionHasYetToRead() throws Exception {
         admin.setTopicProperties("prices", true, Map.of("retentionBytes", "3300000"));
         Session large = connection.createSession(Session.SESSION_TRANSACTED);
-        send(large, prices, 100, 100 + LARGE_COUNT, LENGTH, (producer, message) -> {});
+        send(large, prices, 100, 100 + LARGE_COUNT, LENGTH, (_, _) -> {});
         for (int from = 0; from < 100; from += 10) {
-            send(session, prices, from, from + 10, LENGTH, (producer, message) -> {});
+            send(session, prices, from, from + 10, LENGTH, (_, _) -> {});
             session.commit();
         }
         large.commit();

@@ -76,11 +76,11 @@ abstract class HistoryFixture extends SmallSegmentsTest {
     }
 
     void send(Destination to, int from, int end) throws JMSException {
-        send(to, from, end, (producer, message) -> {});
+        send(to, from, end, (_, _) -> {});
     }
 
     void sendForTomorrow(Destination to, int index) throws JMSException {
-        send(to, index, index + 1, (producer, message) -> producer.setDeliveryDelay(DAY_MS));
+        send(to, index, index + 1, (producer, _) -> producer.setDeliveryDelay(DAY_MS));
     }
 
     /** Consumes all ready messages and closes the consumer. */

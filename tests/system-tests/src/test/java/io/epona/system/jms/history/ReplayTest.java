@@ -130,7 +130,7 @@ class ReplayTest extends SmallSegmentsTest {
         send(0, 1);
         drain("orders");
         replay(Replay.ofQueue("orders", start));
-        Message replayed = drain("orders").get(0);
+        Message replayed = drain("orders").getFirst();
         assertEquals("queue://orders", replayed.getStringProperty(REPLAYED + "From"));
         Message copy = session.createMessage();
         copy.setObjectProperty("index", replayed.getObjectProperty("index"));
@@ -163,7 +163,7 @@ class ReplayTest extends SmallSegmentsTest {
     }
 
     private long replay(Replay replay) throws JMSException {
-        return admin.replay(replay, count -> {});
+        return admin.replay(replay, _ -> {});
     }
 
     private void refuses(String reason, Replay replay) {
@@ -281,7 +281,7 @@ class ReplayTest extends SmallSegmentsTest {
         Replay later = Replay.ofQueue("orders", start);
         long number = admin.beginReplay(later);
         send(COUNT, 2 * COUNT);
-        assertEquals(COUNT, admin.continueReplay(later, number, count -> {}));
+        assertEquals(COUNT, admin.continueReplay(later, number, _ -> {}));
 
         assertEquals(4 * COUNT, drain("orders").size());
     }
@@ -300,7 +300,7 @@ class ReplayTest extends SmallSegmentsTest {
 
         assertEquals(1, replay(Replay.ofQueue("orders", start).into("again")));
 
-        Message again = drain("again").get(0);
+        Message again = drain("again").getFirst();
         assertEquals("short-lived", again.getBody(String.class));
         assertEquals(0, again.getJMSExpiration());
     }
@@ -334,11 +334,11 @@ class ReplayTest extends SmallSegmentsTest {
         assertTrue(done[0] > 0 && done[0] < count, "done=" + done[0]);
         restart();
 
-        long rest = admin.continueReplay(replay, number, total -> {});
+        long rest = admin.continueReplay(replay, number, _ -> {});
 
         assertEquals(count, done[0] + rest);
         assertEquals(range(0, count), indexes("again"));
-        assertEquals(0, admin.continueReplay(replay, number, total -> {}), "it was complete");
+        assertEquals(0, admin.continueReplay(replay, number, _ -> {}), "it was complete");
     }
 
     @Test
@@ -356,13 +356,13 @@ class ReplayTest extends SmallSegmentsTest {
                 "temporary destinations do not support replay",
                 Replay.ofQueue("orders", start).into(temporary));
         JMSException unknown = assertThrows(
-                JMSException.class, () -> admin.continueReplay(Replay.ofQueue("orders", start), 7, count -> {}));
+                JMSException.class, () -> admin.continueReplay(Replay.ofQueue("orders", start), 7, _ -> {}));
         assertTrue(unknown.getMessage().contains("no such replay"), unknown.getMessage());
         try (EponaBroker memory = EponaBroker.builder().inMemory().port(0).start();
                 EponaAdmin other = EponaAdmin.connect(memory.uri())) {
             other.createQueue("orders");
             JMSException e =
-                    assertThrows(JMSException.class, () -> other.replay(Replay.ofQueue("orders", start), count -> {}));
+                    assertThrows(JMSException.class, () -> other.replay(Replay.ofQueue("orders", start), _ -> {}));
             assertTrue(e.getMessage().contains("in-memory broker"), e.getMessage());
         }
         assertNull(session.createConsumer(session.createQueue("orders")).receiveNoWait());
@@ -401,14 +401,14 @@ class ReplayTest extends SmallSegmentsTest {
         long number = named("repair").begin().number();
         assertThrows(
                 CancellationException.class,
-                () -> named("repair").finish(number, count -> {
+                () -> named("repair").finish(number, _ -> {
                     throw new CancellationException();
                 }));
         send(COUNT, COUNT + 1);
         restart();
 
         assertEquals(new NamedReplay.Start(number, true), named("repair").begin());
-        named("repair").finish(number, count -> {});
+        named("repair").finish(number, _ -> {});
 
         assertEquals(range(0, COUNT), indexes("again"));
         restart();
@@ -437,7 +437,7 @@ class ReplayTest extends SmallSegmentsTest {
         named("repair").forget();
         NamedReplay.Start second = named("repair").begin();
 
-        named("repair").finish(former, count -> {});
+        named("repair").finish(former, _ -> {});
 
         assertFalse(second.isResumed());
         assertEquals(

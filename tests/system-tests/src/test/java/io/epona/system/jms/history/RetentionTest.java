@@ -57,14 +57,14 @@ class RetentionTest extends HistoryFixture {
 
     private void sendAndConsume(int from, int end, int length) throws JMSException {
         for (int first = from; first < end; first += 20) {
-            send(session, audit, first, Math.min(end, first + 20), length, (producer, message) -> {});
+            send(session, audit, first, Math.min(end, first + 20), length, (_, _) -> {});
             session.commit();
         }
         assertEquals(range(from, end), indexes("audit"));
     }
 
     private List<Integer> replayed(Instant from) throws JMSException {
-        admin.replay(Replay.ofQueue("audit", from).into("again"), count -> {});
+        admin.replay(Replay.ofQueue("audit", from).into("again"), _ -> {});
         return indexes("again");
     }
 
@@ -75,7 +75,7 @@ class RetentionTest extends HistoryFixture {
     }
 
     private long retainedBytes() throws JMSException {
-        return (Long) column("destinations", "queue://audit", "retainedBytes").get(0);
+        return (Long) column("destinations", "queue://audit", "retainedBytes").getFirst();
     }
 
     private List<Path> files(String suffix) throws IOException {
@@ -187,7 +187,7 @@ class RetentionTest extends HistoryFixture {
         admin.setQueueProperties("audit", false, Map.of("retentionMs", "0"));
         awaitDrops(session);
         Instant from = later();
-        send(session, audit, 0, 40, LENGTH, (producer, message) -> {});
+        send(session, audit, 0, 40, LENGTH, (_, _) -> {});
         session.commit();
 
         admin.setQueueProperties("audit", false, RETAINED);
@@ -204,8 +204,8 @@ class RetentionTest extends HistoryFixture {
             sendForTomorrow(audit, index);
         }
         awaitDrops(session);
-        admin.delayed("audit").cancel("index = 0", EponaAdmin.NO_LIMIT, count -> {});
-        admin.delayed("audit").reschedule("index = 1", Instant.ofEpochMilli(nowMs()), EponaAdmin.NO_LIMIT, count -> {});
+        admin.delayed("audit").cancel("index = 0", EponaAdmin.NO_LIMIT, _ -> {});
+        admin.delayed("audit").reschedule("index = 1", Instant.ofEpochMilli(nowMs()), EponaAdmin.NO_LIMIT, _ -> {});
 
         assertEquals(List.of(1), replayed(start));
         awaitDrops(session);
@@ -221,7 +221,7 @@ class RetentionTest extends HistoryFixture {
         admin.setTopicProperties("prices", true, RETAINED);
         Topic prices = session.createTopic("prices");
         Session large = connection.createSession(Session.SESSION_TRANSACTED);
-        send(large, prices, 10, 90, LENGTH, (producer, message) -> {});
+        send(large, prices, 10, 90, LENGTH, (_, _) -> {});
         send(prices, 0, 10);
         large.commit();
         awaitDrops(session);
@@ -237,7 +237,7 @@ class RetentionTest extends HistoryFixture {
     @Test
     void shouldFindAndTraceArchivedMessagesOnce() throws Exception {
         send(audit, 0, 2);
-        Message consumed = drain(session.createConsumer(audit, "index = 0")).get(0);
+        Message consumed = drain(session.createConsumer(audit, "index = 0")).getFirst();
         String id = consumed.getJMSMessageID();
         List<Object> arrival = column("pastMessages", "queue://audit 0 0 index = 0", "cameMs");
         awaitDrops(session);
@@ -245,8 +245,8 @@ class RetentionTest extends HistoryFixture {
         assertEquals(List.of("gone", "waiting"), column("pastMessages", "* 0 0 index >= 0", "state"));
         assertEquals(List.of(id), column("pastMessages", "* 0 0 JMSMessageID = '" + id + "'", "messageId"));
         assertTrue(EponaJms.isStored(connection, id));
-        assertEquals("stored", column("messageTrace", id, "event").get(0));
-        assertEquals(arrival.get(0), column("messageTrace", id, "timeMs").get(0));
+        assertEquals("stored", column("messageTrace", id, "event").getFirst());
+        assertEquals(arrival.getFirst(), column("messageTrace", id, "timeMs").getFirst());
     }
 
     @Test
@@ -296,7 +296,7 @@ class RetentionTest extends HistoryFixture {
         // The last two files are the active segment, which may be too short for an index, and the next one.
         await(() -> files(".epx").size() >= files(".epj").size() - 2, "segments are indexed");
 
-        admin.replay(Replay.ofQueue("audit", start).selecting("index = 97").into("again"), count -> {});
+        admin.replay(Replay.ofQueue("audit", start).selecting("index = 97").into("again"), _ -> {});
 
         assertEquals(List.of(97), indexes("again"));
         assertEquals(List.of("gone"), column("pastMessages", "* 0 0 index = 50", "state"));
@@ -325,11 +325,11 @@ class RetentionTest extends HistoryFixture {
 
     @Test
     void shouldKeepReportingTheGapOfACorruptRecord() throws Exception {
-        send(audit, 0, 1, (producer, message) -> message.setStringProperty("mark", "the victim"));
+        send(audit, 0, 1, (_, message) -> message.setStringProperty("mark", "the victim"));
         indexes("audit");
         awaitDrops(session);
         // Startup reads only the log after the checkpoint, which this backlog brings about.
-        send(session, session.createQueue("backlog"), 0, 150, LENGTH, (producer, message) -> {});
+        send(session, session.createQueue("backlog"), 0, 150, LENGTH, (_, _) -> {});
         session.commit();
         close();
         stopBroker();

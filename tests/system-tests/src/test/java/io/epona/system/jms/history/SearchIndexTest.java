@@ -125,12 +125,12 @@ class SearchIndexTest extends SmallSegmentsTest {
             }
             assertFalse(messages.hasMoreElements());
         }
-        admin.purge("orders", "customer = 17", COUNT, count -> {});
+        admin.purge("orders", "customer = 17", COUNT, _ -> {});
         assertEquals(List.of("C-17 gone", "C-1017 gone", "C-2017 gone", "C-3017 gone"), find("customer = 17"));
 
         Replay replay = Replay.ofQueue("orders", Instant.ofEpochMilli(nowMs() - 600_000))
                 .selecting("customer = 17");
-        long replayed = admin.replay(replay, count -> {});
+        long replayed = admin.replay(replay, _ -> {});
         assertEquals(ofCustomer.size(), replayed);
     }
 
@@ -171,7 +171,7 @@ class SearchIndexTest extends SmallSegmentsTest {
 
         assertEquals(
                 4,
-                admin.move("orders", "elsewhere", "customer = 516", COUNT, count -> {})
+                admin.move("orders", "elsewhere", "customer = 516", COUNT, _ -> {})
                         .count());
         try (MessageConsumer consumer = session.createConsumer(orders, "customer = 516 OR customer = 517")) {
             assertEquals(List.of("C-517", "C-1517", "C-2517", "C-3517"), drain(consumer, 4));

@@ -154,14 +154,14 @@ class SearchTest extends SmallSegmentsTest {
     void shouldTraceAMessage() throws Exception {
         admin.setQueueProperties(
                 "orders", true, Map.of("maxDeliveries", "2", "deadLetterQueue", "dead", "retentionMs", "3600000"));
-        String id = send(1).get(0);
+        String id = send(1).getFirst();
         receive(orders);
         session.rollback();
         receive(orders);
         session.rollback();
         receive(session.createQueue("dead"));
         session.commit();
-        admin.replay(Replay.ofQueue("orders", Instant.ofEpochMilli(nowMs() - 1_000)), count -> {});
+        admin.replay(Replay.ofQueue("orders", Instant.ofEpochMilli(nowMs() - 1_000)), _ -> {});
 
         List<String> events = List.of(
                 "stored queue://orders",
@@ -179,8 +179,8 @@ class SearchTest extends SmallSegmentsTest {
         assertEquals(
                 events.stream().filter(event -> !event.startsWith("delivered")).toList(), trace(id));
         assertTrue(
-                reasons(id).get(0).endsWith("the delivery trace is no longer available"),
-                reasons(id).get(0));
+                reasons(id).getFirst().endsWith("the delivery trace is no longer available"),
+                reasons(id).getFirst());
         assertEquals(List.of(), trace("ID:unknown"));
     }
 
@@ -190,13 +190,13 @@ class SearchTest extends SmallSegmentsTest {
         admin.setQueueProperties("dead", true, Map.of("retentionMs", "3600000"));
         admin.createQueue("again");
         Replay replay = new Replay(true, "dead", Instant.ofEpochMilli(nowMs()), null, "", "again");
-        String id = send(1).get(0);
+        String id = send(1).getFirst();
         receive(orders);
         session.rollback();
-        admin.move("dead", "orders", "", EponaAdmin.NO_LIMIT, count -> {});
-        admin.replay(replay, count -> {});
-        admin.replay(replay, count -> {});
-        admin.move("again", "dead", "", 1, count -> {});
+        admin.move("dead", "orders", "", EponaAdmin.NO_LIMIT, _ -> {});
+        admin.replay(replay, _ -> {});
+        admin.replay(replay, _ -> {});
+        admin.move("again", "dead", "", 1, _ -> {});
         receive(orders);
         session.rollback();
         restartAll();
@@ -220,7 +220,7 @@ class SearchTest extends SmallSegmentsTest {
         Message message = session.createMessage();
         session.createProducer(topic).send(message);
         session.commit();
-        admin.durableSubscriptions().purge("", "night desk", "", EponaAdmin.NO_LIMIT, count -> {});
+        admin.durableSubscriptions().purge("", "night desk", "", EponaAdmin.NO_LIMIT, _ -> {});
 
         Map<String, Object> left =
                 rows("messageTrace", message.getJMSMessageID()).get(1);
@@ -242,7 +242,7 @@ class SearchTest extends SmallSegmentsTest {
                         "stored queue://orders",
                         "delivered queue://orders",
                         "left queue://orders"),
-                trace(ids.get(0)));
+                trace(ids.getFirst()));
     }
 
     @Test
@@ -279,8 +279,8 @@ class SearchTest extends SmallSegmentsTest {
     void shouldReportWhyAMessageLeft() throws Exception {
         List<String> ids = send(2);
         admin.setQueueProperties("others", true, Map.of("trace", "on"));
-        admin.purge("orders", "index = 0", MANY, count -> {});
-        admin.move("orders", "others", "index = 1", MANY, count -> {});
+        admin.purge("orders", "index = 0", MANY, _ -> {});
+        admin.move("orders", "others", "index = 1", MANY, _ -> {});
 
         assertEquals(List.of("removed"), reasons(ids.get(0)));
         assertEquals(List.of("moved"), reasons(ids.get(1)));

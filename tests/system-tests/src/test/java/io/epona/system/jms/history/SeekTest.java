@@ -60,7 +60,7 @@ class SeekTest extends HistoryFixture {
         admin.setTopicProperties("prices", false, Map.of("retentionMs", "1"));
         send(prices, 0, 3);
         awaitReclaim(session);
-        send(prices, 3, 4, (producer, message) -> producer.setDeliveryMode(DeliveryMode.NON_PERSISTENT));
+        send(prices, 3, 4, (producer, _) -> producer.setDeliveryMode(DeliveryMode.NON_PERSISTENT));
         send(prices, 4, 5);
 
         admin.seek("", "reader", "start");
@@ -72,7 +72,7 @@ class SeekTest extends HistoryFixture {
     void shouldKeepOlderMessagesWhenSeekingBackwards() throws Exception {
         send(prices, 0, 2);
         Instant point = later();
-        send(prices, 2, 4, (producer, message) -> producer.setPriority(9));
+        send(prices, 2, 4, (producer, _) -> producer.setPriority(9));
         consume(2);
 
         admin.seek("", "reader", point.toString());
@@ -91,7 +91,7 @@ class SeekTest extends HistoryFixture {
         restart();
 
         assertEquals(range(3, 5), indexes(reader()));
-        assertEquals(1, admin.subscriptions("prices").get(0).messages());
+        assertEquals(1, admin.subscriptions("prices").getFirst().messages());
     }
 
     @Test
@@ -112,16 +112,15 @@ class SeekTest extends HistoryFixture {
 
         List<Message> messages = drain(reader());
         assertEquals(range(0, count), indexes(messages));
-        assertTrue(messages.get(0).propertyExists(REPLAYED));
-        assertFalse(messages.get(0).getJMSRedelivered());
+        assertTrue(messages.getFirst().propertyExists(REPLAYED));
+        assertFalse(messages.getFirst().getJMSRedelivered());
         assertFalse(messages.get(count - 1).propertyExists(REPLAYED));
     }
 
     @Test
     void shouldKeepTheLastValueAmongReplayedMessages() throws Exception {
         admin.setTopicProperties("prices", false, Map.of("lastValueKey", "symbol"));
-        Preparation twoSymbols =
-                (producer, message) -> message.setIntProperty("symbol", message.getIntProperty("index") % 2);
+        Preparation twoSymbols = (_, message) -> message.setIntProperty("symbol", message.getIntProperty("index") % 2);
         send(prices, 0, 4, twoSymbols);
         consume(2);
         send(prices, 4, 5, twoSymbols);
@@ -134,9 +133,9 @@ class SeekTest extends HistoryFixture {
     /** Each prefix of the log that ends between two groups is what a crash may leave. */
     @Test
     void shouldCompleteAfterACrashAtAnyStep(@TempDir Path copies) throws Exception {
-        send(prices, 0, 1, (producer, message) -> producer.setPriority(0));
+        send(prices, 0, 1, (producer, _) -> producer.setPriority(0));
         Instant point = later();
-        send(session, prices, 1, 25, 20_000, (producer, message) -> {});
+        send(session, prices, 1, 25, 20_000, (_, _) -> {});
         session.commit();
         consume(20);
         admin.seek("", "reader", point.toString());
@@ -160,7 +159,7 @@ class SeekTest extends HistoryFixture {
     }
 
     private List<Integer> afterCrash(Path copy, long end) throws Exception {
-        try (JournalRepairCopier output = new JournalRepairCopier(copy.resolve("journal"), position -> {})) {
+        try (JournalRepairCopier output = new JournalRepairCopier(copy.resolve("journal"), _ -> {})) {
             read(view -> {
                 if (view.position() <= end) {
                     output.onRecord(view);

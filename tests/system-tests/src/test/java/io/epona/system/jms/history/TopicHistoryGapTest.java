@@ -32,7 +32,7 @@ class TopicHistoryGapTest extends HistoryFixture {
     }
 
     private List<Integer> replayed(Instant from) throws JMSException {
-        admin.replay(Replay.ofTopic("prices", from, "again"), count -> {});
+        admin.replay(Replay.ofTopic("prices", from, "again"), _ -> {});
         return indexes("again");
     }
 
@@ -110,6 +110,6 @@ class TopicHistoryGapTest extends HistoryFixture {
         send(prices, 3, 4);
         restart();
 
-        assertEquals(3, admin.continueReplay(replay, number, count -> {}));
+        assertEquals(3, admin.continueReplay(replay, number, _ -> {}));
     }
 }

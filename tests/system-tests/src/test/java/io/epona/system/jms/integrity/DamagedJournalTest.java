@@ -112,6 +112,6 @@ abstract class DamagedJournalTest extends SmallSegmentsTest {
         awaitStatus("quarantined", 1);
         List<Message> all = browse(QUARANTINE, null);
         assertEquals(1, all.size());
-        return all.get(0);
+        return all.getFirst();
     }
 }

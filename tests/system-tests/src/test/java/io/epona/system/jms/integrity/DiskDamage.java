@@ -42,7 +42,7 @@ public enum DiskDamage {
 
     /** Flips a bit at each of these offsets from the start of the record. */
     static void flip(Path dataDirectory, String text, int bit, int... offsets) throws IOException {
-        change(dataDirectory, text, (bytes, start, at) -> {
+        change(dataDirectory, text, (bytes, start, _) -> {
             for (int offset : offsets) {
                 bytes.put(start + offset, (byte) (bytes.get(start + offset) ^ 1 << bit));
             }

@@ -88,7 +88,7 @@ class ExternalBodyTest extends DamagedJournalTest {
 
     private void awaitSmallLog() throws InterruptedException {
         assertTrue(ConditionPoller.await(
-                () -> directory.resolve("journal").toFile().list((parent, name) -> name.endsWith(".epj")).length <= 2,
+                () -> directory.resolve("journal").toFile().list((_, name) -> name.endsWith(".epj")).length <= 2,
                 LONG_TIMEOUT_MS));
     }
 
@@ -155,7 +155,7 @@ class ExternalBodyTest extends DamagedJournalTest {
     void shouldKeepABodyWhoseReferenceARepairHasLeftOut(@TempDir Path copies) throws Exception {
         send("q");
         stopBroker();
-        String[] reference = dump("BodyReferenced").get(0).split(" ");
+        String[] reference = dump("BodyReferenced").getFirst().split(" ");
         long position = Long.parseLong(reference[0].replaceAll("\\D", ""));
         Path segment = directory.resolve("journal/%016x.epj".formatted(position - position % SEGMENT_LENGTH));
         byte[] bytes = Files.readAllBytes(segment);
@@ -190,7 +190,7 @@ class ExternalBodyTest extends DamagedJournalTest {
         restartBroker();
 
         admin.setQueueProperties("again", true, Map.of());
-        assertEquals(1, admin.replay(replay, count -> {}));
+        assertEquals(1, admin.replay(replay, _ -> {}));
         assertReceivesBody("again");
     }
 
@@ -202,7 +202,7 @@ class ExternalBodyTest extends DamagedJournalTest {
 
         awaitSmallLog();
 
-        JMSException rejection = assertThrows(JMSException.class, () -> admin.replay(replay, count -> {}));
+        JMSException rejection = assertThrows(JMSException.class, () -> admin.replay(replay, _ -> {}));
         assertTrue(rejection.getMessage().contains("before the retained history"), rejection::getMessage);
     }
 

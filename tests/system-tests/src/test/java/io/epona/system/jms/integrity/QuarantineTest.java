@@ -108,7 +108,7 @@ class QuarantineTest extends DamagedJournalTest {
                 CliResult.run("", "journal", "export", directory.toString(), "--queue", "q", "--messages-only");
 
         assertEquals(1, verify.exitCode());
-        assertTrue(verify.out().get(0).startsWith("message fails its checksum"), verify::toString);
+        assertTrue(verify.out().getFirst().startsWith("message fails its checksum"), verify::toString);
         assertEquals(1, export.exitCode());
         assertEquals(1 + SURVIVORS.size(), export.out().size(), export::toString);
     }
@@ -141,7 +141,7 @@ class QuarantineTest extends DamagedJournalTest {
         sendAll(context, queue());
         damage(DiskDamage.MESSAGE);
 
-        admin.move("q", "target", "", EponaAdmin.NO_LIMIT, count -> {});
+        admin.move("q", "target", "", EponaAdmin.NO_LIMIT, _ -> {});
 
         awaitQuarantined();
         assertEquals(SURVIVORS, bodies("target"));
@@ -180,7 +180,7 @@ class QuarantineTest extends DamagedJournalTest {
         damage(damage);
 
         assertThrows(
-                JMSException.class, () -> admin.replay(Replay.ofQueue("q", from).into("again"), count -> {}));
+                JMSException.class, () -> admin.replay(Replay.ofQueue("q", from).into("again"), _ -> {}));
 
         awaitQuarantined();
         assertTrue(List.of("before").containsAll(bodies("again")));

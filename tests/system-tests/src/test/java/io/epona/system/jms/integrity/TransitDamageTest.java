@@ -57,7 +57,7 @@ class TransitDamageTest extends JmsTest {
 
     /** Corrupts each such body the first few times that it passes in a given frame type. */
     private void damage(int damagedTemplate, int times) {
-        proxy.rule((isToBroker, template, frame) -> {
+        proxy.rule((_, template, frame) -> {
             String text = new String(frame.array(), StandardCharsets.ISO_8859_1);
             int at = BATCHED.getOrDefault(template, template) == damagedTemplate ? text.indexOf("pay ") : -1;
             if (at >= 0

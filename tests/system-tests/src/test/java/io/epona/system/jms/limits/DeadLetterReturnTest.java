@@ -69,7 +69,7 @@ class DeadLetterReturnTest extends SmallSegmentsTest {
     }
 
     private DeadLettersReturned returnAll() throws JMSException {
-        return admin.returnDeadLetters("dead", "", EponaAdmin.NO_LIMIT, count -> {});
+        return admin.returnDeadLetters("dead", "", EponaAdmin.NO_LIMIT, _ -> {});
     }
 
     private long backlogOf(String name) throws JMSException {
@@ -116,7 +116,7 @@ class DeadLetterReturnTest extends SmallSegmentsTest {
         }
 
         admin.createQueue("again");
-        assertEquals(1, admin.replay(Replay.ofTopic(TOPIC, start, "again"), count -> {}));
+        assertEquals(1, admin.replay(Replay.ofTopic(TOPIC, start, "again"), _ -> {}));
         assertEquals("event", subscribe(TOPIC, "billing").receive(TIMEOUT_MS).getBody(String.class));
     }
 
@@ -169,7 +169,7 @@ class DeadLetterReturnTest extends SmallSegmentsTest {
 
             assertEquals(new DeadLettersReturned(1, 0, 1), returnAll());
 
-            assertNotNull(consumers.get(0).receive(TIMEOUT_MS));
+            assertNotNull(consumers.getFirst().receive(TIMEOUT_MS));
             assertEquals(1, backlogOf("billing"));
         }
     }
@@ -197,7 +197,7 @@ class DeadLetterReturnTest extends SmallSegmentsTest {
             fail(consumer);
         }
 
-        assertEquals(2, admin.returnDeadLetters("dead", "", 2, count -> {}).count());
+        assertEquals(2, admin.returnDeadLetters("dead", "", 2, _ -> {}).count());
 
         assertEquals(List.of(1L, 1L, 0L), List.of(backlogOf("a"), backlogOf("b"), backlogOf("c")));
     }

@@ -58,7 +58,7 @@ class EvictionTest extends BacklogScenario {
         send(prices, "p1", "p2");
         assertEquals(List.of("p1", "p2"), browse("prices"));
 
-        admin.delayed("prices").reschedule("", null, EponaAdmin.NO_LIMIT, count -> {});
+        admin.delayed("prices").reschedule("", null, EponaAdmin.NO_LIMIT, _ -> {});
 
         awaitEquals(List.of("d1", "p2"), () -> browse("prices"));
     }
@@ -95,7 +95,7 @@ class EvictionTest extends BacklogScenario {
 
         send(prices, 0, numbered("c", 1, 299));
 
-        awaitEquals("a2", () -> browse("prices").get(0));
+        awaitEquals("a2", () -> browse("prices").getFirst());
         assertEquals(300, admin.queue("prices").messages());
     }
 

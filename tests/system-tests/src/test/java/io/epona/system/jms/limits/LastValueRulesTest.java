@@ -111,7 +111,7 @@ class LastValueRulesTest extends BacklogScenario {
         send(prices, "a1");
         assertEquals(List.of("a1"), browse("prices"));
 
-        admin.delayed("prices").reschedule("", null, EponaAdmin.NO_LIMIT, count -> {});
+        admin.delayed("prices").reschedule("", null, EponaAdmin.NO_LIMIT, _ -> {});
         assertEquals(List.of("a-delayed"), browse("prices"));
 
         send(prices, "a2");
@@ -190,8 +190,8 @@ class LastValueRulesTest extends BacklogScenario {
         Instant from = Instant.ofEpochMilli(nowMs());
         send(kept, "b2");
 
-        admin.move("moved", "prices", "", EponaAdmin.NO_LIMIT, count -> {});
-        admin.replay(Replay.ofQueue("kept", from).into("prices"), count -> {});
+        admin.move("moved", "prices", "", EponaAdmin.NO_LIMIT, _ -> {});
+        admin.replay(Replay.ofQueue("kept", from).into("prices"), _ -> {});
         send(queue("small", "maxMessages=1", "atLimit=deadLetter", "deadLetterQueue=prices"), "c2", "x");
 
         awaitEquals(List.of("a2", "b2", "c2"), () -> browse("prices"));

@@ -75,7 +75,7 @@ class PagedBacklogTest extends JmsTest {
     }
 
     private void fill() {
-        send(QUEUE, COUNT, (producer, id) -> {});
+        send(QUEUE, COUNT, (_, _) -> {});
     }
 
     private static void receive(JMSContext context, JMSConsumer consumer, IntStream ids) throws JMSException {
@@ -172,7 +172,7 @@ class PagedBacklogTest extends JmsTest {
             }
             assertTrue(count >= BUDGET / 48 && count < BUDGET / 24, "count=" + count);
 
-            send("other", 100, (producer, id) -> {});
+            send("other", 100, (_, _) -> {});
             receive("other", null, IntStream.range(0, 100));
 
             greedy.commit();
@@ -194,7 +194,7 @@ class PagedBacklogTest extends JmsTest {
             long reads = status("queuePageReads");
 
             for (int round = 0; round < 20; round++) {
-                send(QUEUE, 1, (producer, id) -> producer.setProperty("JMSXGroupID", "g0"));
+                send(QUEUE, 1, (producer, _) -> producer.setProperty("JMSXGroupID", "g0"));
                 assertNotNull(first.receive(TIMEOUT_MS));
                 assertNull(first.receive(10));
             }
@@ -263,10 +263,10 @@ class PagedBacklogTest extends JmsTest {
                 new DestinationLimits(BATCH, 0, 0, DestinationLimits.AtLimit.DROP_OLDEST));
         restartBroker();
 
-        send("other", 1, (producer, id) -> {});
+        send("other", 1, (_, _) -> {});
         receive(QUEUE, null, IntStream.range(0, COUNT / 4));
         try (EponaAdmin admin = EponaAdmin.connect(uri())) {
-            admin.purge(QUEUE, "", COUNT * 2 / 3, progress -> {});
+            admin.purge(QUEUE, "", COUNT * 2 / 3, _ -> {});
         }
 
         assertTrue(ConditionPoller.await(() -> depth() <= BATCH, TIMEOUT_MS));

@@ -86,7 +86,7 @@ class SelectorBudgetTest extends JmsTest {
     /** Each takes a tenth of a megabyte. */
     private static Map<String, String> routes(int count) {
         String route = "copy queue://audit where k=1" + "+1".repeat(1_000);
-        return IntStream.range(0, count).boxed().collect(Collectors.toMap(i -> "route." + i, i -> route));
+        return IntStream.range(0, count).boxed().collect(Collectors.toMap(i -> "route." + i, _ -> route));
     }
 
     @Test

@@ -256,7 +256,7 @@ class SlowLinkTest extends JmsTest {
         List.of(slow, plain, selective).forEach(consumer -> expect(consumer, HUGE));
         List<?> messages = browsed.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
         assertEquals(1, messages.size());
-        assertArrayEquals(body(HUGE), ((Message) messages.get(0)).getBody(byte[].class));
+        assertArrayEquals(body(HUGE), ((Message) messages.getFirst()).getBody(byte[].class));
     }
 
     private static List<?> browse(JMSContext context) {

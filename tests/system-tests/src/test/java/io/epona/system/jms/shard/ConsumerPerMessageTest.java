@@ -50,7 +50,7 @@ class ConsumerPerMessageTest extends ShardedJmsTest {
         for (int i = 0; i < RECEIVE_COUNT; i++) {
             try (Session session = connection.createSession(Session.SESSION_TRANSACTED)) {
                 String[] groupAndNumber =
-                        receive(session.createConsumer(ORDERS), 1).get(0).split(":");
+                        receive(session.createConsumer(ORDERS), 1).getFirst().split(":");
                 assertEquals(counts.merge(groupAndNumber[0], 1, Integer::sum) - 1, Integer.parseInt(groupAndNumber[1]));
                 session.commit();
             }

@@ -69,7 +69,7 @@ class FirstShardOutageTest extends ShardedJmsTest {
         assertNull(subscriber.receiveNoWait());
         // Its link to shard 0 has meanwhile tried the URI's other host, too.
         send(before, new EponaQueue("local"), null, "m");
-        assertEquals(1, backlogs().get(0));
+        assertEquals(1, backlogs().getFirst());
     }
 
     @Test

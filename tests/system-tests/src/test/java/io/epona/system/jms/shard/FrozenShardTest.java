@@ -45,7 +45,7 @@ class FrozenShardTest extends ShardedJmsTest {
     }
 
     private void freeze() {
-        proxy.rule((isToBroker, template, frame) -> {
+        proxy.rule((_, _, frame) -> {
             thaw.join();
             return frame.limit();
         });

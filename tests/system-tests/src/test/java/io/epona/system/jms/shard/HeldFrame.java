@@ -10,7 +10,7 @@ final class HeldFrame implements AutoCloseable {
     private final CompletableFuture<Void> release = new CompletableFuture<>();
 
     HeldFrame(FrameProxy proxy, int heldTemplate) {
-        proxy.rule((isToBroker, template, frame) -> {
+        proxy.rule((_, template, frame) -> {
             if (template == heldTemplate && arrival.complete(null)) {
                 release.join();
             }

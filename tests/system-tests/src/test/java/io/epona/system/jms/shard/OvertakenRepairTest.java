@@ -43,7 +43,7 @@ class OvertakenRepairTest extends ShardedJmsTest {
         try (FrameProxy proxy = new FrameProxy(port(0));
                 EponaAdmin supervisor = EponaAdmin.connect(proxy.uri(), Login.OPERATOR.user(), Login.PASSWORD)) {
             await(() -> supervisor.shards().isReachable(1), "supervisor has reached both shards");
-            proxy.rule((isToBroker, template, frame) -> {
+            proxy.rule((_, template, frame) -> {
                 if (template == CreateSubscriptionDecoder.TEMPLATE_ID) {
                     unsubscribe(session);
                 }
@@ -73,7 +73,7 @@ class OvertakenRepairTest extends ShardedJmsTest {
             Session interrupted = dying.createSession();
             AtomicInteger opened = new AtomicInteger();
             // The first consumer only validates the definition.
-            proxy.rule((isToBroker, template, frame) ->
+            proxy.rule((_, template, frame) ->
                     opened.addAndGet(template == OpenConsumerDecoder.TEMPLATE_ID ? 1 : 0) > 1 ? 0 : frame.limit());
             assertThrows(JMSException.class, () -> interrupted.createSharedDurableConsumer(PRICES, NAME, SELECTOR));
             dying.close();
@@ -93,7 +93,7 @@ class OvertakenRepairTest extends ShardedJmsTest {
     @Test
     void shouldUndoAnInterruptedRedefinitionAndKeepTheConfirmedMessages() throws Exception {
         redefineOnlyOnShard1();
-        long confirmed = backlogs().get(0);
+        long confirmed = backlogs().getFirst();
 
         repair(admin);
 
@@ -120,7 +120,7 @@ class OvertakenRepairTest extends ShardedJmsTest {
         try (FrameProxy proxy = new FrameProxy(port(1));
                 EponaAdmin supervisor = EponaAdmin.connect(proxy.uri(), Login.OPERATOR.user(), Login.PASSWORD)) {
             await(() -> supervisor.shards().isReachable(0), "supervisor has reached both shards");
-            proxy.rule((isToBroker, template, frame) -> {
+            proxy.rule((_, template, frame) -> {
                 if (template == CreateSubscriptionDecoder.TEMPLATE_ID) {
                     redefine(session);
                 }
@@ -147,7 +147,7 @@ class OvertakenRepairTest extends ShardedJmsTest {
         try (FrameProxy proxy = new FrameProxy(port(1))) {
             Session session = connect(proxy.uri() + "?resumeTimeoutMs=300").createSession();
             AtomicBoolean isCut = new AtomicBoolean();
-            proxy.rule((isToBroker, template, frame) -> {
+            proxy.rule((_, template, frame) -> {
                 isCut.compareAndSet(false, template == UnsubscribeDecoder.TEMPLATE_ID);
                 return isCut.get() ? 0 : frame.limit();
             });

@@ -65,7 +65,7 @@ class RemovedShardOutcomeTest extends ShardedJmsTest {
 
     private void removeShardDuring(Runnable commit, int lostResponse) throws Exception {
         MessageConsumer consumer = connect(uri(0)).createSession().createConsumer(ORDERS);
-        proxy.rule((isToBroker, template, frame) -> {
+        proxy.rule((_, template, frame) -> {
             if (template == lostResponse) {
                 frame.putShort(Protocol.LENGTH_PREFIX + Short.BYTES, (short) HeartbeatDecoder.TEMPLATE_ID);
             }
@@ -149,7 +149,7 @@ class RemovedShardOutcomeTest extends ShardedJmsTest {
     /** Drops the response to a coordinator's first commit, which is the request after its prepare. */
     private static FrameProxy.Rule losingCommitResponse() {
         AtomicInteger requests = new AtomicInteger();
-        return (isToBroker, template, frame) -> {
+        return (_, template, frame) -> {
             if (template == CompleteBranchDecoder.TEMPLATE_ID) {
                 requests.incrementAndGet();
             } else if (template == BranchResponseDecoder.TEMPLATE_ID && requests.get() == 2) {
@@ -176,7 +176,7 @@ class RemovedShardOutcomeTest extends ShardedJmsTest {
         // Like a transaction manager, this retries until the client has closed its link to the shard.
         Executable retry = isRepeated ? commit : () -> resource.rollback(xid);
         AtomicInteger code = new AtomicInteger();
-        ConditionPoller.await(() -> code.updateAndGet(last -> codeOf(retry)) != XAException.XAER_RMFAIL, TIMEOUT_MS);
+        ConditionPoller.await(() -> code.updateAndGet(_ -> codeOf(retry)) != XAException.XAER_RMFAIL, TIMEOUT_MS);
         assertEquals(XAException.XA_HEURHAZ, code.get());
     }
 

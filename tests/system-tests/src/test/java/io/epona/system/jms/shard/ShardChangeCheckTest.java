@@ -68,7 +68,7 @@ class ShardChangeCheckTest extends ShardedJmsTest {
 
             place("queue://other", 0, 1);
             shards.allowingCutOff().move(JOBS, BOTH, false, forced);
-            assertTrue(lines.get(0).startsWith("warning: consumer cannot route"), lines.toString());
+            assertTrue(lines.getFirst().startsWith("warning: consumer cannot route"), lines.toString());
         }
     }
 

@@ -73,7 +73,7 @@ class ShardCommitOrderTest extends ShardedJmsTest {
         place("queue://output", 1);
         proxy = new FrameProxy(port(1));
         AtomicBoolean isCut = new AtomicBoolean();
-        proxy.rule((isToBroker, template, frame) -> {
+        proxy.rule((_, template, frame) -> {
             if (isRequest(BranchVerb.COMMIT, template, frame)) {
                 isCut.set(true);
             }
@@ -140,7 +140,7 @@ class ShardCommitOrderTest extends ShardedJmsTest {
         Map<String, List<String>> byGroup = new HashMap<>();
         for (int i = 0; i < 1 + 2 * calls.size(); i++) {
             Message message = output.receive(TIMEOUT_MS);
-            byGroup.computeIfAbsent(message.getStringProperty("JMSXGroupID"), group -> new ArrayList<>())
+            byGroup.computeIfAbsent(message.getStringProperty("JMSXGroupID"), _ -> new ArrayList<>())
                     .add(message.getBody(String.class));
         }
         for (Follower follower : Follower.values()) {
@@ -210,7 +210,7 @@ class ShardCommitOrderTest extends ShardedJmsTest {
     void shouldPublishOnceAndKeepItsGroupsIfAShardRestartsBetweenTheTwoStepsOfACommit(int length) throws Exception {
         XAResource resource = prepareWithTwoSources(true, "x".repeat(length));
         AtomicInteger commits = new AtomicInteger();
-        proxy.rule((isToBroker, template, frame) ->
+        proxy.rule((_, template, frame) ->
                 commits.addAndGet(isRequest(BranchVerb.COMMIT, template, frame) ? 1 : 0) > 1 ? 0 : frame.limit());
         assertThrows(XAException.class, () -> resource.commit(xid("first"), false));
 
@@ -347,7 +347,7 @@ class ShardCommitOrderTest extends ShardedJmsTest {
         first.commit();
         try (FrameProxy filter = new FrameProxy(port(1))) {
             AtomicBoolean isPrepared = new AtomicBoolean();
-            filter.rule((isToBroker, template, frame) -> {
+            filter.rule((_, template, frame) -> {
                 if (isRequest(BranchVerb.PREPARE, template, frame) && isPrepared.getAndSet(true)) {
                     // Without its shards, the repetition has no effect.
                     frame.putInt(BODY_OFFSET + CompleteBranchDecoder.shardsEncodingOffset(), 0);
@@ -379,7 +379,7 @@ class ShardCommitOrderTest extends ShardedJmsTest {
     void shouldAskForARetryWhateverFailureKeepsACommitFromTheSource() throws Exception {
         placeInput(0);
         XAResource resource = prepareForward(proxy.uri());
-        proxy.rule((isToBroker, template, frame) -> {
+        proxy.rule((_, template, frame) -> {
             if (isRequest(BranchVerb.COMMIT, template, frame)) {
                 // The shard responds with XAER_PROTO, and the branch stays prepared.
                 frame.put(VERB_OFFSET, (byte) BranchVerb.COMMIT_ONE_PHASE.value());
@@ -406,7 +406,7 @@ class ShardCommitOrderTest extends ShardedJmsTest {
         prepareForward(uri(0));
         CompletableFuture<Void> arrival = new CompletableFuture<>();
         CompletableFuture<Void> release = new CompletableFuture<>();
-        proxy.rule((isToBroker, template, frame) -> {
+        proxy.rule((_, template, frame) -> {
             if (template == ListBranchesDecoder.TEMPLATE_ID) {
                 // The user has no permission to list all branches.
                 frame.put(BODY_OFFSET + ListBranchesDecoder.allEncodingOffset(), (byte) 1);
@@ -507,7 +507,7 @@ class ShardCommitOrderTest extends ShardedJmsTest {
     private long waitingOnOutputShard() throws JMSException {
         List<Long> counts = new ArrayList<>();
         admin.shards().forEachRow(1, "status", "", row -> counts.add((Long) row.get("waitingProducers")));
-        return counts.get(0);
+        return counts.getFirst();
     }
 
     private XASession begin(XAConnection connection, String name) throws JMSException, XAException {

@@ -24,7 +24,7 @@ class ShardDuplicateDetectionTest extends ShardedJmsTest {
     DestinationSettings destinations(int shard) {
         DestinationSettings defaults = DestinationSettings.DEFAULT;
         DestinationSettings.Rule rule =
-                defaults.with("configured.*", defaults.policy("any")).rules().get(0);
+                defaults.with("configured.*", defaults.policy("any")).rules().getFirst();
         DuplicateDetection detection =
                 shard == 1 ? new DuplicateDetection(1_000, "orderId") : DuplicateDetection.DEFAULT;
         return defaults.with(new DestinationSettings.Rule(

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 /** A session first uses a shard, and so opens its part there, while the map changes or the link resumes. */
 class ShardFirstUseTest extends ShardedJmsTest {
     private static final Queue ORDERS = new EponaQueue("orders");
-    private static final MoveOptions BOUNDED = new MoveOptions(Duration.ofMillis(TIMEOUT_MS), false, line -> {});
+    private static final MoveOptions BOUNDED = new MoveOptions(Duration.ofMillis(TIMEOUT_MS), false, _ -> {});
 
     private final List<Exception> failures = new CopyOnWriteArrayList<>();
     private FrameProxy proxy;
@@ -49,7 +49,7 @@ class ShardFirstUseTest extends ShardedJmsTest {
     @Test
     void shouldRouteAnAsynchronousSendByTheMapThatItsShardHasConfirmed() throws Exception {
         // Without a permit, the send has to wait until the shard has opened the session.
-        proxy.rule((isToBroker, template, frame) -> {
+        proxy.rule((_, template, frame) -> {
             if (template == WelcomeDecoder.TEMPLATE_ID) {
                 frame.put(
                         Protocol.LENGTH_PREFIX + Protocol.HEADER_LENGTH + WelcomeDecoder.sessionPermitsEncodingOffset(),
@@ -94,7 +94,7 @@ class ShardFirstUseTest extends ShardedJmsTest {
         // Each socket's first session never learns that it has resumed.
         Set<Thread> sockets = ConcurrentHashMap.newKeySet();
         AtomicInteger resumed = new AtomicInteger();
-        proxy.rule((isToBroker, template, frame) -> {
+        proxy.rule((_, template, frame) -> {
             if (template == SessionOpenedDecoder.TEMPLATE_ID && sockets.add(Thread.currentThread())) {
                 frame.putShort(Protocol.LENGTH_PREFIX + Short.BYTES, (short) HeartbeatDecoder.TEMPLATE_ID);
             } else if (template == SessionOpenedDecoder.TEMPLATE_ID) {
@@ -115,7 +115,7 @@ class ShardFirstUseTest extends ShardedJmsTest {
 
     private static ServerSession serverSession(Connection connection, AtomicInteger received) throws JMSException {
         Session session = connection.createSession();
-        session.setMessageListener(message -> received.incrementAndGet());
+        session.setMessageListener(_ -> received.incrementAndGet());
         return new ServerSession() {
             @Override
             public Session getSession() {

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 @Full
 class ShardHandoverAdmissionTest extends ShardedJmsTest {
     private static final Queue ORDERS = new EponaQueue("orders");
-    private static final MoveOptions FORCED = new MoveOptions(Duration.ofMillis(TIMEOUT_MS), true, line -> {});
+    private static final MoveOptions FORCED = new MoveOptions(Duration.ofMillis(TIMEOUT_MS), true, _ -> {});
 
     private Session session;
 
@@ -185,7 +185,7 @@ class ShardHandoverAdmissionTest extends ShardedJmsTest {
         assertFails(ErrorCode.ILLEGAL_STATE, "transaction", () -> moveUntilAssigned("queue://orders"));
         open.commit();
 
-        admin.shards().resume(new MoveOptions(Duration.ofMinutes(1), false, line -> {}));
+        admin.shards().resume(new MoveOptions(Duration.ofMinutes(1), false, _ -> {}));
 
         assertEquals(List.of(0L, (long) count), backlogs());
     }

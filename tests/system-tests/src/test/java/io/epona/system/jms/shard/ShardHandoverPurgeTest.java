@@ -45,7 +45,7 @@ class ShardHandoverPurgeTest extends ShardedJmsTest {
     /** Runs a task when the first shard is done. */
     private static LongConsumer afterFirstShard(BackgroundCall.Action task) {
         AtomicBoolean hasRun = new AtomicBoolean();
-        return count -> {
+        return _ -> {
             if (!hasRun.getAndSet(true)) {
                 assertDoesNotThrow(task::run);
             }
@@ -66,7 +66,7 @@ class ShardHandoverPurgeTest extends ShardedJmsTest {
         }
         try (EponaAdmin second = secondAdmin()) {
             BackgroundCall purge = new BackgroundCall(() -> assertEquals(
-                    new MessagesHandled(GROUPS, 0), second.purge("orders", "", EponaAdmin.NO_LIMIT, count -> {})));
+                    new MessagesHandled(GROUPS, 0), second.purge("orders", "", EponaAdmin.NO_LIMIT, _ -> {})));
             purge.awaitBlockedOrDone();
             // A round trip on the purge's socket, so that shard 1 has its request.
             second.shards().status();

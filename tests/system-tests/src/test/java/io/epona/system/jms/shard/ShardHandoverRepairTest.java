@@ -218,7 +218,7 @@ class ShardHandoverRepairTest extends ShardedJmsTest {
                         .getMessage()
                         .contains("may not administer"),
                 "move waits for another user");
-        assertEquals("closed", admin.shards().status().rules().get(0).move());
+        assertEquals("closed", admin.shards().status().rules().getFirst().move());
 
         admin.shards().resume(BOUNDED);
         sendItems(session, "g", 0, 1);

@@ -90,7 +90,7 @@ class ShardHandoverTest extends ShardedJmsTest {
         Map<String, List<Integer>> byKey = new TreeMap<>();
         for (String text : receive(consumer, 2 * GROUPS * count)) {
             String[] words = text.split(" ");
-            byKey.computeIfAbsent(words[0], key -> new ArrayList<>()).add(Integer.valueOf(words[1]));
+            byKey.computeIfAbsent(words[0], _ -> new ArrayList<>()).add(Integer.valueOf(words[1]));
         }
         assertEquals(
                 Collections.nCopies(
@@ -168,7 +168,7 @@ class ShardHandoverTest extends ShardedJmsTest {
         assertEquals(2, received.getIntProperty("JMSXDeliveryCount"));
         assertEquals(List.of("volatile"), receive(consumer, 1));
         assertNull(consumer.receiveNoWait());
-        admin.delayed("orders").reschedule("", Instant.EPOCH, 1, count -> {});
+        admin.delayed("orders").reschedule("", Instant.EPOCH, 1, _ -> {});
         assertEquals(headersOf(later), headersOf(consumer.receive(TIMEOUT_MS)));
     }
 
@@ -243,7 +243,7 @@ class ShardHandoverTest extends ShardedJmsTest {
         MessageConsumer consumer = session.createConsumer(ORDERS);
         assertEquals(List.of("other"), receive(consumer, 1));
         assertNull(consumer.receiveNoWait());
-        assertEquals(1, backlogs().get(0));
+        assertEquals(1, backlogs().getFirst());
         slow.close();
         assertEquals(List.of("first"), receive(consumer, 1));
         admin.shards().resume(BOUNDED);

@@ -195,7 +195,7 @@ class ShardIdentityTest extends ShardedJmsTest {
             }
             // Shard 2 gets the prepare and its repetition, but no decision.
             AtomicInteger completions = new AtomicInteger();
-            proxy.rule((isToBroker, template, frame) -> {
+            proxy.rule((_, template, frame) -> {
                 if (template == CompleteBranchDecoder.TEMPLATE_ID && completions.incrementAndGet() > 2
                         || template == ResolveBranchDecoder.TEMPLATE_ID) {
                     frame.putShort(Protocol.LENGTH_PREFIX + Short.BYTES, (short) HeartbeatDecoder.TEMPLATE_ID);

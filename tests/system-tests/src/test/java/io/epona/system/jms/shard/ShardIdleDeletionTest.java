@@ -99,7 +99,7 @@ class ShardIdleDeletionTest extends ShardedJmsTest {
         assertFails(
                 ErrorCode.ILLEGAL_STATE,
                 "before the retained history",
-                () -> admin.replay(Replay.ofQueue("retained", past), count -> {}));
+                () -> admin.replay(Replay.ofQueue("retained", past), _ -> {}));
     }
 
     @Test

@@ -34,13 +34,14 @@ class ShardMoveBlockersTest extends ShardedJmsTest {
     void shouldWaitForAnApplicationThatCannotReachAShardButNotForAnAdministrator() throws Exception {
         try (FrameProxy proxy = new FrameProxy(port(2))) {
             admin.shards().add(proxy.uri(), BOUNDED);
-            proxy.rule((isToBroker, template, frame) -> template == HelloDecoder.TEMPLATE_ID ? 0 : frame.limit());
+            proxy.rule((_, template, frame) -> template == HelloDecoder.TEMPLATE_ID ? 0 : frame.limit());
             String uri = uri(0) + "?connectionsPerSocket=1&connectTimeoutMs=" + TIMEOUT_MS;
             try (EponaAdmin console = EponaAdmin.connect(uri, Login.OPERATOR.user(), Login.PASSWORD)) {
                 move("queue://orders", 1, BOUNDED);
 
                 assertFalse(console.shards().isReachable(2));
-                assertEquals(List.of(1), admin.shards().status().rules().get(0).shards());
+                assertEquals(
+                        List.of(1), admin.shards().status().rules().getFirst().shards());
             }
 
             connect(uri);

@@ -93,7 +93,7 @@ class ShardMoveCancelTest extends ShardedJmsTest {
         admin.shards().cancel(BOUNDED);
 
         assertEquals(before, backlogs());
-        assertEquals(List.of(0, 1), admin.shards().status().rules().get(0).shards());
+        assertEquals(List.of(0, 1), admin.shards().status().rules().getFirst().shards());
         admin.forEachRow("historyStart", RULE, row -> assertEquals(0L, row.get("completeFromMs")));
         assertFails(
                 ErrorCode.ILLEGAL_STATE,
@@ -212,7 +212,7 @@ class ShardMoveCancelTest extends ShardedJmsTest {
         send(connect(uri(0)).createSession(), ORDERS, null, "in flight");
         Session slow = connect(uri(0)).createSession(Session.SESSION_TRANSACTED);
         receive(slow.createConsumer(ORDERS), 1);
-        admin.shards().move(RULE, List.of(0), false, new MoveOptions(BOUNDED.timeout(), true, line -> {}));
+        admin.shards().move(RULE, List.of(0), false, new MoveOptions(BOUNDED.timeout(), true, _ -> {}));
         try (EponaAdmin second = secondAdmin()) {
             BackgroundCall drain = new BackgroundCall(() -> assertFails(
                     ErrorCode.ILLEGAL_STATE,

@@ -56,15 +56,15 @@ class ShardMoveHistoryTest extends ShardedJmsTest {
 
         assertFails(ErrorCode.ILLEGAL_STATE, GAP, () -> catchUp(past));
         assertFails(ErrorCode.ILLEGAL_STATE, GAP, () -> admin.seek("", "reader", past.toString()));
-        assertFails(ErrorCode.ILLEGAL_STATE, GAP, () -> admin.replay(Replay.ofQueue("audit", past), count -> {}));
+        assertFails(ErrorCode.ILLEGAL_STATE, GAP, () -> admin.replay(Replay.ofQueue("audit", past), _ -> {}));
         String error = assertThrows(
-                        JMSException.class, () -> admin.replay(Replay.ofTopic("prices", past, "audit"), count -> {}))
+                        JMSException.class, () -> admin.replay(Replay.ofTopic("prices", past, "audit"), _ -> {}))
                 .getMessage();
 
         Instant oldest = Instant.parse(error.replaceFirst(".* oldest=(\\S+).*", "$1"));
         await(() -> sendToAudit() > oldest.toEpochMilli() + 1, "the gap is in the past");
         send(session, session.createTopic("prices"), null, "after");
-        assertEquals(1, admin.replay(Replay.ofTopic("prices", oldest, "audit"), count -> {}));
+        assertEquals(1, admin.replay(Replay.ofTopic("prices", oldest, "audit"), _ -> {}));
         assertEquals(List.of("after"), receive(catchUp("start"), 1));
     }
 

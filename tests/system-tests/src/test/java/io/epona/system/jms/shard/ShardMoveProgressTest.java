@@ -63,10 +63,10 @@ class ShardMoveProgressTest extends ShardedJmsTest {
                             JMSException.class,
                             () -> admin.shards().move("queue://orders", List.of(targets), false, recorded));
                     lines.add(String.join("\n", admin.shards().status().blockers()));
-                    return lines.get(lines.size() - 1).contains(IN_FLIGHT);
+                    return lines.getLast().contains(IN_FLIGHT);
                 },
                 "move waits for a message in flight");
-        return List.of(lines.remove(lines.size() - 1).split("\n"));
+        return List.of(lines.removeLast().split("\n"));
     }
 
     @Test
@@ -146,7 +146,7 @@ class ShardMoveProgressTest extends ShardedJmsTest {
         for (int attempt = 0; attempt < 2; attempt++) {
             lines.clear();
             assertThrows(JMSException.class, () -> admin.shards().cancel(recorded));
-            assertTrue(lines.get(0).endsWith("finishes it and then moves back to shards [0]"), lines::toString);
+            assertTrue(lines.getFirst().endsWith("finishes it and then moves back to shards [0]"), lines::toString);
         }
     }
 

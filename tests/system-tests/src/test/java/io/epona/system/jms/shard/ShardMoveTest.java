@@ -100,7 +100,7 @@ class ShardMoveTest extends ShardedJmsTest {
             Session session = connect(uri(0) + "?prefetchMessages=0").createSession();
             MessageConsumer consumer = session.createConsumer(ORDERS);
             assertNull(consumer.receiveNoWait());
-            proxy.rule((isToBroker, template, frame) -> {
+            proxy.rule((_, template, frame) -> {
                 if (template == LookDecoder.TEMPLATE_ID) {
                     frame.putShort(Protocol.LENGTH_PREFIX + Short.BYTES, (short) HeartbeatDecoder.TEMPLATE_ID);
                 }
@@ -126,7 +126,7 @@ class ShardMoveTest extends ShardedJmsTest {
             MessageProducer producer = session.createProducer(ORDERS);
             producer.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
             CountDownLatch creditWithheld = new CountDownLatch(1);
-            proxy.rule((isToBroker, template, frame) -> {
+            proxy.rule((_, template, frame) -> {
                 if (template == ProducerCreditDecoder.TEMPLATE_ID) {
                     frame.putShort(Protocol.LENGTH_PREFIX + Short.BYTES, (short) HeartbeatDecoder.TEMPLATE_ID);
                     creditWithheld.countDown();
@@ -135,7 +135,7 @@ class ShardMoveTest extends ShardedJmsTest {
             });
             int count = 400;
             CountDownLatch received = new CountDownLatch(count);
-            connect(uri(0)).createSession().createConsumer(ORDERS).setMessageListener(message -> received.countDown());
+            connect(uri(0)).createSession().createConsumer(ORDERS).setMessageListener(_ -> received.countDown());
             FutureTask<Void> sends = new FutureTask<>(() -> {
                 for (int i = 0; i < count; i++) {
                     Message message = session.createTextMessage("x".repeat(30_000));
@@ -163,7 +163,7 @@ class ShardMoveTest extends ShardedJmsTest {
             Session blocking = connection.createSession();
             Session async = connection.createSession();
             MessageConsumer consumer = early.createConsumer(ORDERS);
-            proxy.rule((isToBroker, template, frame) -> {
+            proxy.rule((_, template, frame) -> {
                 if (template == SendConfirmedDecoder.TEMPLATE_ID) {
                     frame.putShort(Protocol.LENGTH_PREFIX + Short.BYTES, (short) HeartbeatDecoder.TEMPLATE_ID);
                 }
@@ -204,7 +204,7 @@ class ShardMoveTest extends ShardedJmsTest {
             CompletableFuture<JMSException> failure = new CompletableFuture<>();
             connection.setExceptionListener(failure::complete);
             Session session = connection.createSession(Session.SESSION_TRANSACTED);
-            proxy.rule((isToBroker, template, frame) -> {
+            proxy.rule((_, template, frame) -> {
                 if (template == SendDecoder.TEMPLATE_ID) {
                     frame.putShort(Protocol.LENGTH_PREFIX + Short.BYTES, (short) HeartbeatDecoder.TEMPLATE_ID);
                 }
@@ -240,7 +240,7 @@ class ShardMoveTest extends ShardedJmsTest {
 
     private static void record(Message message, Map<String, List<String>> received) {
         try {
-            received.computeIfAbsent(message.getStringProperty("JMSXGroupID"), group -> new CopyOnWriteArrayList<>())
+            received.computeIfAbsent(message.getStringProperty("JMSXGroupID"), _ -> new CopyOnWriteArrayList<>())
                     .add(message.getBody(String.class));
         } catch (JMSException e) {
             throw new AssertionError(e);
@@ -256,7 +256,7 @@ class ShardMoveTest extends ShardedJmsTest {
         send(early, NEWS, "g", "during");
         stop(1);
         restart(1);
-        assertEquals("assigned", admin.shards().status().rules().get(0).move());
+        assertEquals("assigned", admin.shards().status().rules().getFirst().move());
         assertTrue(admin.shards().status().blockers().toString().contains("topic://news.#"));
         MessageConsumer archive = connect(uri(1)).createSession().createSharedDurableConsumer(NEWS, "archive");
         assertEquals(List.of("before"), receive(earlySubscriber, 1));
@@ -296,7 +296,7 @@ class ShardMoveTest extends ShardedJmsTest {
         send(early, ORDERS, null, "m");
         Session slow = connect(uri(0)).createSession(Session.SESSION_TRANSACTED);
         assertEquals(List.of("m"), receive(slow.createConsumer(ORDERS), 1));
-        MoveOptions forced = new MoveOptions(Duration.ofSeconds(1), true, line -> {});
+        MoveOptions forced = new MoveOptions(Duration.ofSeconds(1), true, _ -> {});
 
         await(
                 () -> assertThrows(JMSException.class, () -> admin.shards().drain(1, forced))

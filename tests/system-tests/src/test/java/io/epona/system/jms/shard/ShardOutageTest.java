@@ -163,8 +163,8 @@ class ShardOutageTest extends ShardedJmsTest {
 
         assertFails(unreachable, "shard=1", () -> EponaJms.isStored(connection, "ID:none"));
         try (EponaAdmin late = EponaAdmin.connect(uri(0) + SHORT_OUTAGE, Login.OPERATOR.user(), Login.PASSWORD)) {
-            assertFails(unreachable, "shard=1", () -> late.shards().forEachRow(1, "status", "", row -> {}));
-            assertFails(unreachable, "shard=1", () -> late.replay(replay, count -> {}));
+            assertFails(unreachable, "shard=1", () -> late.shards().forEachRow(1, "status", "", _ -> {}));
+            assertFails(unreachable, "shard=1", () -> late.replay(replay, _ -> {}));
         }
     }
 
@@ -226,7 +226,7 @@ class ShardOutageTest extends ShardedJmsTest {
         admin.shards().forEachRow(0, "connections", "", rows::add);
         rows.removeIf(row -> !"closed".equals(row.get("name")));
 
-        admin.closeConnection((String) rows.get(0).get("connection"));
+        admin.closeConnection((String) rows.getFirst().get("connection"));
 
         Message again = connect(uri(0)).createSession().createConsumer(REMOTE).receive(TIMEOUT_MS);
         assertEquals(2, again.getIntProperty("JMSXDeliveryCount"));

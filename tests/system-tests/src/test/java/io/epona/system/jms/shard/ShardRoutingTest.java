@@ -67,7 +67,7 @@ class ShardRoutingTest extends ShardedJmsTest {
         Enumeration<?> browsed = session.createBrowser(ORDERS).getEnumeration();
         assertEquals(GROUPS, Collections.list(browsed).size());
         assertFails(ErrorCode.DESTINATION_IN_USE, "orders", () -> admin.deleteQueue("orders", false));
-        assertEquals(3, admin.purge("orders", "", 3, count -> {}).count());
+        assertEquals(3, admin.purge("orders", "", 3, _ -> {}).count());
         assertEquals(GROUPS - 3, admin.deleteQueue("orders", true));
     }
 

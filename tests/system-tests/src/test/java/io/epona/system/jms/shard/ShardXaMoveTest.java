@@ -161,7 +161,7 @@ class ShardXaMoveTest extends ShardedJmsTest {
     /** The shard's response is lost. */
     private void drainDuring(FrameProxy proxy, Step step) throws Exception {
         CountDownLatch responded = new CountDownLatch(1);
-        proxy.rule((isToBroker, template, frame) -> {
+        proxy.rule((_, template, frame) -> {
             if (template == BranchResponseDecoder.TEMPLATE_ID) {
                 frame.putShort(Protocol.LENGTH_PREFIX + Short.BYTES, (short) HeartbeatDecoder.TEMPLATE_ID);
                 responded.countDown();
@@ -177,7 +177,7 @@ class ShardXaMoveTest extends ShardedJmsTest {
     private void moveDuring(FrameProxy proxy, Step step) throws Exception {
         CountDownLatch responded = new CountDownLatch(1);
         Semaphore release = new Semaphore(0);
-        proxy.rule((isToBroker, template, frame) -> {
+        proxy.rule((_, template, frame) -> {
             if (template == BranchResponseDecoder.TEMPLATE_ID && responded.getCount() > 0) {
                 responded.countDown();
                 release.acquireUninterruptibly();

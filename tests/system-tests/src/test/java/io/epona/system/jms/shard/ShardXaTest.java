@@ -38,7 +38,7 @@ class ShardXaTest extends ShardedJmsTest {
             joined.getXAResource().start(xid, XAResource.TMJOIN);
             send(joined, ORDERS, null, "joined");
             CompletableFuture<Void> release = new CompletableFuture<>();
-            proxy.rule((isToBroker, template, frame) -> {
+            proxy.rule((_, template, frame) -> {
                 if (template == EndBranchDecoder.TEMPLATE_ID) {
                     release.join();
                 }
@@ -103,7 +103,7 @@ class ShardXaTest extends ShardedJmsTest {
         List<Map<String, Object>> rows = new ArrayList<>();
         admin.shards().forEachRow(0, "connections", "", rows::add);
         rows.removeIf(row -> !"failed".equals(row.get("name")));
-        admin.closeConnection((String) rows.get(0).get("connection"));
+        admin.closeConnection((String) rows.getFirst().get("connection"));
         failure.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
 
         for (Map.Entry<Xid, XAResource> each : resources.entrySet()) {

@@ -47,8 +47,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 abstract class ShardedJmsTest {
     static final long TIMEOUT_MS = 10_000;
-    static final MoveOptions IMPATIENT = new MoveOptions(Duration.ofMillis(50), false, line -> {});
-    static final MoveOptions BOUNDED = new MoveOptions(Duration.ofMillis(TIMEOUT_MS), false, line -> {});
+    static final MoveOptions IMPATIENT = new MoveOptions(Duration.ofMillis(50), false, _ -> {});
+    static final MoveOptions BOUNDED = new MoveOptions(Duration.ofMillis(TIMEOUT_MS), false, _ -> {});
     static final int GROUPS = 16;
     static final String USER = Login.APPLICATION.user();
 

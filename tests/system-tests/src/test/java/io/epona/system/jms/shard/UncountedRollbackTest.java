@@ -176,7 +176,7 @@ class UncountedRollbackTest extends ShardedJmsTest {
     /** Cuts the proxy's connections from this request to prepare or complete a branch on. */
     private void cutFromRequest(int number) {
         AtomicInteger requests = new AtomicInteger();
-        proxy.rule((isToBroker, template, frame) ->
+        proxy.rule((_, template, frame) ->
                 requests.addAndGet(template == CompleteBranchDecoder.TEMPLATE_ID ? 1 : 0) >= number
                         ? 0
                         : frame.limit());

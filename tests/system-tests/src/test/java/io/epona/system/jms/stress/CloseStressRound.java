@@ -91,7 +91,7 @@ final class CloseStressRound {
         closes.forEach(this::close);
         messages.onSettled(autoAcknowledged, hasUnconfirmedClose ? DeliveryOutcome.UNKNOWN : DeliveryOutcome.CONSUMED);
         if (!failures.isEmpty()) {
-            throw new AssertionError("unspecified exceptions: " + failures, failures.get(0));
+            throw new AssertionError("unspecified exceptions: " + failures, failures.getFirst());
         }
         assertEquals(0, runningListeners.get(), "listeners running after close");
         assertEquals(0, pendingCompletions.get(), "asynchronous sends less completions");

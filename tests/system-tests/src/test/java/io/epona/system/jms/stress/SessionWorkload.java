@@ -74,10 +74,10 @@ final class SessionWorkload {
         List<Integer> id = List.of(round.messages().nextId(isTransacted));
         Runnable onSent = isTransacted ? () -> {} : () -> round.messages().onSent(id, SendOutcome.CONFIRMED);
         if (random.nextBoolean()) {
-            endpoint.send(id.get(0), null);
+            endpoint.send(id.getFirst(), null);
             onSent.run();
         } else {
-            endpoint.send(id.get(0), completionListener(onSent));
+            endpoint.send(id.getFirst(), completionListener(onSent));
             round.countCompletions(1);
         }
         if (isTransacted) {

@@ -52,7 +52,7 @@ final class StressMessages {
     }
 
     synchronized void onSettled(Collection<Integer> ids, DeliveryOutcome outcome) {
-        ReceivedMessages log = logs.computeIfAbsent(outcome, unused -> ledger.log(QUEUE, QUEUE));
+        ReceivedMessages log = logs.computeIfAbsent(outcome, _ -> ledger.log(QUEUE, QUEUE));
         ids.forEach(id -> log.delivered(id % STREAM_COUNT, id / STREAM_COUNT, ReceivedMessages.UNORDERED));
         log.settle(outcome);
     }

@@ -62,7 +62,7 @@ class CheckedRetryTest extends XaTest {
 
     @Test
     void shouldBackOffWithDefaultSettingsEvenIfTheCheckerCreatedTheQueue() throws Exception {
-        CheckedTransactions transactions = prepare(settings(), id -> {
+        CheckedTransactions transactions = prepare(settings(), _ -> {
             if (calls.incrementAndGet() == 1) {
                 throw new SQLException("database is away");
             }
@@ -81,7 +81,7 @@ class CheckedRetryTest extends XaTest {
                         "redeliveryBackoff", "2",
                         "maxRedeliveryDelayMs", "3600000"),
                 admin.queue(QUESTIONS).properties());
-        admin.delayed(QUESTIONS).reschedule("", Instant.ofEpochMilli(nowMs()), EponaAdmin.NO_LIMIT, count -> {});
+        admin.delayed(QUESTIONS).reschedule("", Instant.ofEpochMilli(nowMs()), EponaAdmin.NO_LIMIT, _ -> {});
         awaitDelivery(transactions);
     }
 
@@ -89,7 +89,7 @@ class CheckedRetryTest extends XaTest {
     void shouldRetryBeyondTheDefaultDeliveryLimitAndTreatNullAsUnknown() throws Exception {
         retryAtOnce();
 
-        awaitDelivery(prepare(settings(), id -> calls.incrementAndGet() < 15 ? null : Outcome.COMMITTED));
+        awaitDelivery(prepare(settings(), _ -> calls.incrementAndGet() < 15 ? null : Outcome.COMMITTED));
 
         assertEquals(15, calls.get());
     }
@@ -101,7 +101,7 @@ class CheckedRetryTest extends XaTest {
 
         awaitDelivery(prepare(
                 settings().givingUpAfter(1, true),
-                id -> calls.incrementAndGet() < 3 ? Outcome.UNKNOWN : Outcome.COMMITTED));
+                _ -> calls.incrementAndGet() < 3 ? Outcome.UNKNOWN : Outcome.COMMITTED));
     }
 
     @Test
@@ -114,7 +114,7 @@ class CheckedRetryTest extends XaTest {
 
         restartBroker();
 
-        awaitDelivery(CheckedTransactions.open(settings(), id -> Outcome.COMMITTED));
+        awaitDelivery(CheckedTransactions.open(settings(), _ -> Outcome.COMMITTED));
     }
 
     @Test
@@ -126,6 +126,6 @@ class CheckedRetryTest extends XaTest {
 
         admin.resumeQueue(QUESTIONS);
 
-        awaitDelivery(CheckedTransactions.open(settings(), id -> Outcome.COMMITTED));
+        awaitDelivery(CheckedTransactions.open(settings(), _ -> Outcome.COMMITTED));
     }
 }

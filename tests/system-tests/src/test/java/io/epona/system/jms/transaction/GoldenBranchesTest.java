@@ -91,7 +91,7 @@ class GoldenBranchesTest {
 
     private static void decide(EponaBroker broker, BranchVerb verb, BranchXid xid) throws Exception {
         ResumableConnection resumableConnection = ResumableConnection.connect(
-                new BrokerUriAndCredentials(EponaUri.parse(broker.uri()), Credentials.ANONYMOUS), failure -> {});
+                new BrokerUriAndCredentials(EponaUri.parse(broker.uri()), Credentials.ANONYMOUS), _ -> {});
         try {
             resumableConnection.handshake("");
             resumableConnection.openSession(false).branches().complete(verb, xid);

@@ -84,7 +84,7 @@ class ManyInTransactionTest extends XaTest {
     /** Cuts the connection in the middle of the client's list of unacknowledged deliveries, while cuts remain. */
     private FrameProxy.Rule cutWithinHeld() {
         AtomicInteger count = new AtomicInteger();
-        return (isToBroker, template, frame) -> {
+        return (_, template, frame) -> {
             boolean isCut = template == HeldMoreDecoder.TEMPLATE_ID
                     && count.incrementAndGet() % CUT_BEHIND == 0
                     && cutsLeft.getAndUpdate(left -> Math.max(0, left - 1)) > 0;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** The broker restarts while a client waits for the end of its transaction. */
 class RollbackResponseLossTest extends JmsTest {
-    private static final FrameProxy.Rule NOTHING = (isToBroker, template, frame) -> 0;
+    private static final FrameProxy.Rule NOTHING = (_, _, _) -> 0;
 
     @Test
     void shouldLeaveTheMessageToTheConsumerThatHasReceivedItSince() throws Exception {
@@ -130,7 +130,7 @@ class RollbackResponseLossTest extends JmsTest {
     /** Passes nothing from the first such frame on. */
     private static CountDownLatch cutAt(FrameProxy proxy, int lostTemplate) {
         CountDownLatch lost = new CountDownLatch(1);
-        proxy.rule((isToBroker, template, frame) -> {
+        proxy.rule((_, template, frame) -> {
             if (template == lostTemplate) {
                 lost.countDown();
             }

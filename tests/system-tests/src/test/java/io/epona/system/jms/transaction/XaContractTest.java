@@ -74,7 +74,7 @@ class XaContractTest extends XaTest {
         MessageConsumer consumer = session.createConsumer(session.createQueue("in"));
         Xid xid = newXid();
         resource.start(xid, XAResource.TMNOFLAGS);
-        send(session, "out", receive(consumer, 1).get(0));
+        send(session, "out", receive(consumer, 1).getFirst());
         resource.end(xid, XAResource.TMSUCCESS);
 
         resource.commit(xid, true);

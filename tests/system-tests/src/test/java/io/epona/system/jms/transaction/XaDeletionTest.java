@@ -136,7 +136,7 @@ class XaDeletionTest extends XaTest {
         ReadOnlyJournalInspector.open(directory.resolve("journal")).read(new JournalVisitor() {
             @Override
             public void onRecord(JournalRecordView view) {
-                groups.get(groups.size() - 1).add(view.type());
+                groups.getLast().add(view.type());
                 if (view.endsGroup()) {
                     groups.add(new ArrayList<>());
                 }

@@ -79,7 +79,7 @@ class XaEarlyStartTest extends XaTest {
     /** Cuts the connection at the first frame of this kind. */
     private void cutOnceAt(int cutTemplate) {
         AtomicBoolean isCut = new AtomicBoolean();
-        proxy.rule((isToBroker, template, frame) ->
+        proxy.rule((_, template, frame) ->
                 template == cutTemplate && isCut.compareAndSet(false, true) ? 0 : frame.limit());
     }
 
@@ -146,7 +146,7 @@ class XaEarlyStartTest extends XaTest {
         assertCode(XAException.XAER_DUPID, () -> awaiting.getXAResource().start(xid, XAResource.TMJOIN));
         other.getXAResource().rollback(xid);
         AtomicInteger responses = new AtomicInteger();
-        proxy.rule((isToBroker, template, frame) -> {
+        proxy.rule((_, template, frame) -> {
             // The first response is that to the end.
             boolean isLost = template == BranchResponseDecoder.TEMPLATE_ID && responses.incrementAndGet() == 2;
             return isLost ? 0 : frame.limit();
@@ -225,7 +225,7 @@ class XaEarlyStartTest extends XaTest {
         XASession bean = open();
         XASession pooled = open();
         CompletableFuture<Void> commit = new CompletableFuture<Void>().orTimeout(TIMEOUT_MS, TimeUnit.MILLISECONDS);
-        proxy.rule((isToBroker, template, frame) -> {
+        proxy.rule((_, template, frame) -> {
             int partAt = Protocol.LENGTH_PREFIX + Protocol.HEADER_LENGTH + StartBranchDecoder.partEncodingOffset();
             if (template == CompleteBranchDecoder.TEMPLATE_ID) {
                 commit.complete(null);
@@ -312,7 +312,7 @@ class XaEarlyStartTest extends XaTest {
         }
         send(slow, "out", "joined");
         CompletableFuture<Void> release = new CompletableFuture<>();
-        proxy.rule((isToBroker, template, frame) -> {
+        proxy.rule((_, template, frame) -> {
             if (template == EndBranchDecoder.TEMPLATE_ID) {
                 release.join();
             }
@@ -340,7 +340,7 @@ class XaEarlyStartTest extends XaTest {
         CompletableFuture<Void> release = new CompletableFuture<>();
         // This round trip follows the delivery.
         browse(slow, "out");
-        proxy.rule((isToBroker, template, frame) -> {
+        proxy.rule((_, template, frame) -> {
             if (template == StartBranchDecoder.TEMPLATE_ID) {
                 release.join();
             }
@@ -376,7 +376,7 @@ class XaEarlyStartTest extends XaTest {
             consumer.close();
         }
         CompletableFuture<Void> cut = new CompletableFuture<>();
-        proxy.rule((isToBroker, template, frame) -> {
+        proxy.rule((_, template, frame) -> {
             if (template != EndBranchDecoder.TEMPLATE_ID) {
                 return frame.limit();
             }
@@ -403,7 +403,7 @@ class XaEarlyStartTest extends XaTest {
         sendIn(bean, XAResource.TMNOFLAGS, "begun");
         CompletableFuture<Void> isJoined = new CompletableFuture<>();
         CompletableFuture<Void> release = new CompletableFuture<>();
-        proxy.rule((isToBroker, template, frame) -> {
+        proxy.rule((_, template, frame) -> {
             if (template == BranchResponseDecoder.TEMPLATE_ID) {
                 isJoined.complete(null);
             }

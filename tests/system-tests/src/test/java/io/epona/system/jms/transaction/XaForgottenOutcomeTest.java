@@ -118,7 +118,7 @@ class XaForgottenOutcomeTest extends XaTest {
     /** Makes a call whose first frame of this kind is lost with the link, and reconnects once the outage has run. */
     private void callThroughOutage(int template, Executable call, Executable outage) throws Throwable {
         CountDownLatch lost = new CountDownLatch(1);
-        proxy.rule((isToBroker, each, frame) -> {
+        proxy.rule((_, each, frame) -> {
             if (each != template || lost.getCount() == 0) {
                 return frame.limit();
             }
@@ -183,7 +183,7 @@ class XaForgottenOutcomeTest extends XaTest {
         open("?requestTimeoutMs=1500");
         work(session, xid, XAResource.TMNOFLAGS, "a");
         CountDownLatch released = new CountDownLatch(1);
-        proxy.rule((isToBroker, template, frame) -> {
+        proxy.rule((_, template, frame) -> {
             if (template == BranchResponseDecoder.TEMPLATE_ID) {
                 assertDoesNotThrow(() -> released.await(TIMEOUT_MS, TimeUnit.MILLISECONDS));
             }
@@ -208,7 +208,7 @@ class XaForgottenOutcomeTest extends XaTest {
         resource.end(xid, XAResource.TMSUCCESS);
         assertEquals(XAResource.XA_RDONLY, other.getXAResource().prepare(xid));
         AtomicInteger requests = new AtomicInteger();
-        proxy.rule((isToBroker, template, frame) -> {
+        proxy.rule((_, template, frame) -> {
             // The client asks for a rollback, a commit and a prepare.
             if (template == CompleteBranchDecoder.TEMPLATE_ID && requests.incrementAndGet() == 3) {
                 assertDoesNotThrow(() -> evict(xid));
@@ -309,7 +309,7 @@ class XaForgottenOutcomeTest extends XaTest {
     void shouldReportAForgottenCheckedTransactionAsUnknown() throws Exception {
         try (CheckedTransactions transactions = CheckedTransactions.open(CheckSettings.of(uri(), "shop"), null)) {
             CheckedTransaction first = transactions.prepare("1", sending -> send(sending, "out", "a"));
-            Xid branch = recover(other).get(0);
+            Xid branch = recover(other).getFirst();
             other.getXAResource().rollback(branch);
             evict(branch);
 
@@ -326,13 +326,13 @@ class XaForgottenOutcomeTest extends XaTest {
         CountDownLatch asked = new CountDownLatch(1);
         CountDownLatch evicted = new CountDownLatch(1);
         try (EponaAdmin admin = EponaAdmin.connect(uri());
-                CheckedTransactions transactions = CheckedTransactions.open(settings, id -> {
+                CheckedTransactions transactions = CheckedTransactions.open(settings, _ -> {
                     asked.countDown();
                     assertTrue(evicted.await(TIMEOUT_MS, TimeUnit.MILLISECONDS));
                     return Outcome.COMMITTED;
                 })) {
             CheckedTransaction transaction = transactions.prepare("1", sending -> send(sending, "out", "a"));
-            Xid branch = recover(other).get(0);
+            Xid branch = recover(other).getFirst();
             assertTrue(asked.await(TIMEOUT_MS, TimeUnit.MILLISECONDS));
             transaction.commit();
             evict(branch);

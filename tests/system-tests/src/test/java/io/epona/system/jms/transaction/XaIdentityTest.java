@@ -79,7 +79,7 @@ class XaIdentityTest {
             XAResource slow = connect(proxy.uri()).getXAResource();
             assertTrue(quick.isSameRM(slow));
 
-            proxy.rule((isToBroker, template, frame) -> 0);
+            proxy.rule((_, _, _) -> 0);
             broker.close();
             start();
             quick.recover(SCAN);
@@ -93,7 +93,7 @@ class XaIdentityTest {
     void shouldStayAnotherResourceManagerOnceItHasSaidSo() throws Exception {
         try (FrameProxy proxy = new FrameProxy(port)) {
             XAResource old = connect(proxy.uri()).getXAResource();
-            proxy.rule((isToBroker, template, frame) -> 0);
+            proxy.rule((_, _, _) -> 0);
             broker.close();
             start();
             XAResource fresh = connect(broker.uri()).getXAResource();

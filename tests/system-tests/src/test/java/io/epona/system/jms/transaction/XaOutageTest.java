@@ -184,7 +184,7 @@ class XaOutageTest extends XaTest {
         Xid xid = newXid();
         resource.start(xid, XAResource.TMNOFLAGS);
         List<String> texts = IntStream.range(0, 100).mapToObj(Integer::toString).toList();
-        send(session, "out", texts.get(0));
+        send(session, "out", texts.getFirst());
         proxy.leadTo(Ports.next());
         proxy.cut();
         sendAsync(texts.subList(1, texts.size()));
@@ -215,7 +215,7 @@ class XaOutageTest extends XaTest {
         XAConnection lost = new EponaXAConnectionFactory(
                         proxy.uri() + "?resumeForever=0&resumeTimeoutMs=200&connectTimeoutMs=200")
                 .createXAConnection();
-        lost.setExceptionListener(e -> failed.countDown());
+        lost.setExceptionListener(_ -> failed.countDown());
         XASession lostSession = lost.createXASession();
         XAResource lostResource = lostSession.getXAResource();
         lostResource.start(xid, startFlags);
@@ -275,7 +275,7 @@ class XaOutageTest extends XaTest {
     /** Commits in one phase, and times out before the response arrives. */
     private void commitUnheard(XAResource work, Xid xid) {
         CountDownLatch released = new CountDownLatch(1);
-        proxy.rule((isToBroker, template, frame) -> {
+        proxy.rule((_, template, frame) -> {
             if (template == BranchResponseDecoder.TEMPLATE_ID) {
                 HeldCredit.await(released);
             }

@@ -146,8 +146,8 @@ class XaPermissionTest extends XaTest {
         isSecured = false;
         restart(RULES, true);
         connections.add(connectXa());
-        XASession first = connections.get(0).createXASession();
-        XASession second = connections.get(0).createXASession();
+        XASession first = connections.getFirst().createXASession();
+        XASession second = connections.getFirst().createXASession();
         send(first, "in", "order");
         Xid single = prepareTransfer(first, "in", "out", "invoice");
         Xid joined = newXid();
@@ -172,7 +172,7 @@ class XaPermissionTest extends XaTest {
         isSecured = false;
         restart(RULES, true);
         connections.add(connectXa());
-        XASession anonymous = connections.get(0).createXASession();
+        XASession anonymous = connections.getFirst().createXASession();
         send(anonymous, "DLQ.pay", "first", "second");
         Xid unknown = prepareTransfer(anonymous, "DLQ.pay", "out", "invoice");
 
