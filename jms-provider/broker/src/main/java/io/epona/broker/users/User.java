@@ -62,7 +62,7 @@ public record User(String name, ScramVerifier verifier, Set<String> roles, Login
     /** @throws IllegalArgumentException if the role name is invalid */
     static void checkRole(String role) {
         if (!isRole(role)) {
-            throw new IllegalArgumentException("role must be 1 to 64 letters, digits, _ . or -: role=" + role);
+            throw new IllegalArgumentException("role must be 1 to 64 ASCII letters, digits, _ . or -: role=" + role);
         }
     }
 

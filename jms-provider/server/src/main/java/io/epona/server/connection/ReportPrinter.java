@@ -24,7 +24,7 @@ public final class ReportPrinter<R extends Row> {
     private final ReportType<R> type;
     private final List<String> headings = new ArrayList<>();
     private final List<Function<R, ?>> columns = new ArrayList<>();
-    private Function<R, String> protocol = _ -> "";
+    private Function<R, String> protocol = _ -> NATIVE_PROTOCOL;
 
     /** Creates a printer whose table has no columns yet. */
     public ReportPrinter(ReportType<R> type) {

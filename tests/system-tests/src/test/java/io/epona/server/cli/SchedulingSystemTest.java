@@ -1,6 +1,7 @@
 package io.epona.server.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
@@ -75,6 +76,7 @@ class SchedulingSystemTest {
     void shouldScheduleMessages() throws Exception {
         run("schedules", "create", "nightly", "--cron", "0 3 * * *", "--zone", "Europe/Berlin", "queue://jobs");
         List<String> lines = run("schedules", "list");
+        assertFalse(lines.getFirst().contains("PROTOCOL"), lines.getFirst());
         assertEquals(2, lines.size());
         assertTrue(lines.get(1).startsWith("nightly"), lines.get(1));
         run("schedules", "delete", "nightly");

@@ -21,7 +21,7 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
 
     private final MessageQueue queue;
     private final ConsumerDeliverySender sender;
-    /** Null unless the consumer has a selector, or has met a message that is too long for it. */
+    /** Null unless the consumer has a selector. */
     private final QueueEntryFilter filter;
     /** Null unless the consumer or its queue has a filter. */
     private SelectorQueueCursor cursor;
