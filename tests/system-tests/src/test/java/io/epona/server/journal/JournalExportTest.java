@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** An export whose journal is moved away under it, as a broker that reclaims segments does. */
 class JournalExportTest {
     private static final int COUNT = 200;
-    private static final String BODY_BEFORE_THE_MOVE = "5 x";
+    private static final String BODY_BEFORE_THE_MOVE = "\"body\":\"5 x";
     private static final Pattern BODY = Pattern.compile("\"body\":\"(\\w+)");
 
     @TempDir
@@ -76,7 +76,7 @@ class JournalExportTest {
             @Override
             public void write(String text, int offset, int length) {
                 super.write(text, offset, length);
-                if (text.startsWith(BODY_BEFORE_THE_MOVE)) {
+                if (Files.exists(written.segment()) && lines.toString().contains(BODY_BEFORE_THE_MOVE)) {
                     try {
                         move(written.journal(), exported.journal());
                     } catch (IOException e) {

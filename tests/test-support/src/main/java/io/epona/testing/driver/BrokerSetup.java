@@ -29,9 +29,7 @@ public record BrokerSetup(long seed, Set<ModelTestFeature> features, Map<String,
         return all;
     }
 
-    /**
-     * The broker's message limit: above the default in trials with maximum bodies, unless there may be older clients.
-     */
+    /** The broker's message limit: above the default in trials with maximum bodies that are not compressed. */
     public int messageLimit() {
         return (has(ModelTestFeature.MAXIMUM_BODIES) && !isCompressing() ? 19 : 16) * 1024 * 1024;
     }
