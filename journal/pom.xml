@@ -18,7 +18,6 @@
         <!-- These tests spend their time in checksums and scans, where C2 pays off. -->
         <epona.test.jit>-XX:TieredStopAtLevel=4</epona.test.jit>
         <epona.sbe.schema>epona-journal.xml</epona.sbe.schema>
-        <jmh.version>1.37</jmh.version>
         <!-- Jazzer loads an agent and native code; these flags suppress the JVM's warnings about that. -->
         <epona.fuzz.flags>-Xshare:off -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow</epona.fuzz.flags>
     </properties>
@@ -35,18 +34,6 @@
         <dependency>
             <groupId>org.hdrhistogram</groupId>
             <artifactId>HdrHistogram</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.openjdk.jmh</groupId>
-            <artifactId>jmh-core</artifactId>
-            <version>${jmh.version}</version>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.openjdk.jmh</groupId>
-            <artifactId>jmh-generator-annprocess</artifactId>
-            <version>${jmh.version}</version>
             <scope>test</scope>
         </dependency>
         <dependency>

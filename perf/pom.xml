@@ -14,10 +14,7 @@
     <properties>
         <!-- Ships in the archive, as epona perf. -->
         <maven.deploy.skip>true</maven.deploy.skip>
-        <jmh.version>1.37</jmh.version>
         <rocketmq.version>5.5.1</rocketmq.version>
-        <!-- mvn -Pjmh: the benchmarks to run, and JMH's options. -->
-        <jmh.arguments>Selector</jmh.arguments>
     </properties>
 
     <!-- The harness loads each provider's jars at run time, in a class loader of their own. -->
@@ -148,17 +145,6 @@
             <scope>test</scope>
         </dependency>
         <dependency>
-            <groupId>io.epona</groupId>
-            <artifactId>epona-amqp</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.apache.qpid</groupId>
-            <artifactId>qpid-jms-client</artifactId>
-            <version>${qpid-jms.version}</version>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
             <groupId>ch.qos.logback</groupId>
             <artifactId>logback-classic</artifactId>
             <scope>test</scope>
@@ -166,18 +152,6 @@
         <dependency>
             <groupId>com.tngtech.archunit</groupId>
             <artifactId>archunit</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.openjdk.jmh</groupId>
-            <artifactId>jmh-core</artifactId>
-            <version>${jmh.version}</version>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.openjdk.jmh</groupId>
-            <artifactId>jmh-generator-annprocess</artifactId>
-            <version>${jmh.version}</version>
             <scope>test</scope>
         </dependency>
         <dependency>
@@ -243,38 +217,6 @@
                                 <epona.peers>true</epona.peers>
                             </systemPropertyVariables>
                         </configuration>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
-        <!-- mvn -Pjmh -pl perf -am test -DskipTests -Djmh.arguments='Selector -f 1': runs JMH microbenchmarks. -->
-        <profile>
-            <id>jmh</id>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.apache.maven.plugins</groupId>
-                        <artifactId>maven-antrun-plugin</artifactId>
-                        <executions>
-                            <execution>
-                                <id>generate-sbe-codecs</id>
-                                <phase>none</phase>
-                            </execution>
-                            <execution>
-                                <id>run-jmh</id>
-                                <phase>test</phase>
-                                <goals>
-                                    <goal>run</goal>
-                                </goals>
-                                <configuration>
-                                    <target>
-                                        <java classname="org.openjdk.jmh.Main" classpathref="maven.test.classpath" fork="true" failonerror="true" output="${project.build.directory}/jmh.log">
-                                            <arg line="${jmh.arguments}" />
-                                        </java>
-                                    </target>
-                                </configuration>
-                            </execution>
-                        </executions>
                     </plugin>
                 </plugins>
             </build>

@@ -36,15 +36,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             FindMaxRateCommand.class,
             FootprintBenchmarkCommand.class,
             BacklogBenchmarkCommand.class,
-            DelaysBenchmarkCommand.class,
-            ShardsBenchmarkCommand.class,
-            StandbyBenchmarkCommand.class,
-            ShardIsolationBenchmarkCommand.class,
-            AmqpBenchmarkCommand.class,
             FailoverBenchmarkCommand.class,
-            ReplayBenchmarkCommand.class,
-            SearchBenchmarkCommand.class,
-            IsolationBenchmarkCommand.class,
             CountFsyncsCommand.class,
             ListBenchmarkProvidersCommand.class
         })

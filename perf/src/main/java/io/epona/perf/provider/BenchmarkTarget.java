@@ -246,40 +246,17 @@ public final class BenchmarkTarget implements AutoCloseable {
     }
 
     /**
-     * Loads the client with an additional Epona URL option.
-     *
-     * @throws ProviderException as {@link #connector(boolean)}
-     */
-    public ConnectionSupplier connector(String option) throws ProviderException {
-        return connector(false, option);
-    }
-
-    /** Like {@link #connector(String)}, for connections of a user. */
-    public ConnectionSupplier connector(String option, String user, String password) throws ProviderException {
-        return factory.withOption(option).withLogin(new Login(user, password)).connections();
-    }
-
-    /**
      * Returns a connector whose connections can be cut.
      *
      * @throws ProviderException if the URL has no host and port
      */
     public ProxiedConnections proxiedConnections() throws ProviderException {
-        return new ProxiedConnections(factory, LinkSpeed.UNLIMITED);
-    }
-
-    /**
-     * Returns a connector whose connections each have a slow link, and additional Epona URL options.
-     *
-     * @throws ProviderException if the URL has no host and port
-     */
-    public ProxiedConnections slowConnections(LinkSpeed speed, String options) throws ProviderException {
-        return new ProxiedConnections(factory.withOption(options), speed);
+        return new ProxiedConnections(factory);
     }
 
     /** The bytes that have crossed the {@linkplain #delayNetwork delayed network} in both directions; 0 without one. */
     public synchronized long networkBytes() {
-        return network == null ? 0 : network.bytesToClient() + network.bytesToBroker();
+        return network == null ? 0 : network.bytes();
     }
 
     /** Describes the target for the result file. */

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A broker that runs as a child process, or as one per cluster node or shard. The children exit with this process. Not
+ * A broker that runs as a child process, or as one per cluster node. The children exit with this process. Not
  * thread-safe.
  */
 public final class BrokerProcess implements AutoCloseable {
@@ -96,10 +96,6 @@ public final class BrokerProcess implements AutoCloseable {
             while (!broker.isInSync()) {
                 broker.pause(startNs + START_LIMIT_NS, null);
             }
-            for (String url : preset.otherUrls(port)) {
-                broker.awaitConnection(preset.factory(url).createDriver(), startNs + START_LIMIT_NS);
-            }
-            preset.configure(port);
             return broker;
         } catch (ProviderException | IOException | RuntimeException e) {
             broker.stop();

@@ -127,11 +127,6 @@ final class EponaBenchmarkPreset implements ProviderPreset {
     }
 
     @Override
-    public ProviderPreset withShards(int count) {
-        return count == 1 ? this : new EponaShardsBenchmarkPreset(this, count);
-    }
-
-    @Override
     public String url(int port) {
         return "epona://127.0.0.1:" + port;
     }

@@ -13,18 +13,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.IntConsumer;
 
-/**
- * An in-process TCP proxy between one client and the broker that simulates an outage, or a slow or long link.
- * Thread-safe.
- */
+/** An in-process TCP proxy between one client and the broker that simulates an outage or a long link. Thread-safe. */
 public final class LoopbackProxy implements AutoCloseable {
-    /** A proxy thread that is late by less than this catches up, so that its own overhead does not lower the rate. */
-    private static final long CATCH_UP_NS = 1_000_000;
-
     private static final int BACKLOG = 50;
+    private static final int BUFFER_SIZE = 64 * 1024;
 
     /** Threads are reused, or starting them would dominate the time of a short connection. */
     private static final Executor THREADS = Executors.newCachedThreadPool(LoopbackProxy::newThread);
@@ -32,30 +25,19 @@ public final class LoopbackProxy implements AutoCloseable {
     private final ServerSocket server;
     private final InetSocketAddress broker;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
-    private final AtomicLong bytesToClient = new AtomicLong();
-    private final AtomicLong bytesToBroker = new AtomicLong();
+    private final AtomicLong bytes = new AtomicLong();
     private volatile long delayNs;
     private volatile boolean isCut;
-    private volatile LinkSpeed speed;
 
-    LoopbackProxy(InetSocketAddress broker, LinkSpeed speed) throws IOException {
-        this(broker, speed, 0);
-    }
-
-    /** A link without a rate limit, which delays each direction by half of the round trip. */
+    /** A link that delays each direction by half of the round trip. */
     public static LoopbackProxy delaying(InetSocketAddress broker, long roundTripNs) throws IOException {
-        return new LoopbackProxy(broker, LinkSpeed.UNLIMITED, roundTripNs / 2);
+        return new LoopbackProxy(broker, roundTripNs / 2);
     }
 
-    private LoopbackProxy(InetSocketAddress broker, LinkSpeed speed, long delayNs) throws IOException {
+    private LoopbackProxy(InetSocketAddress broker, long delayNs) throws IOException {
         this.delayNs = delayNs;
         this.broker = broker;
-        this.speed = speed;
         server = new ServerSocket();
-        if (speed.isLimited()) {
-            // Accepted sockets inherit this; setting it later would not shrink the window that they have advertised.
-            server.setReceiveBufferSize(speed.bufferSize());
-        }
         server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), BACKLOG);
         start(this::accept);
     }
@@ -80,16 +62,9 @@ public final class LoopbackProxy implements AutoCloseable {
         isCut = false;
     }
 
-    long bytesToClient() {
-        return bytesToClient.get();
-    }
-
-    long bytesToBroker() {
-        return bytesToBroker.get();
-    }
-
-    void removeRateLimit() {
-        speed = LinkSpeed.UNLIMITED;
+    /** The bytes that it has forwarded in both directions. */
+    long bytes() {
+        return bytes.get();
     }
 
     private static void start(Runnable work) {
@@ -122,9 +97,6 @@ public final class LoopbackProxy implements AutoCloseable {
         open.add(client);
         open.add(onward);
         try {
-            if (speed.isLimited()) {
-                onward.setReceiveBufferSize(speed.bufferSize());
-            }
             onward.connect(broker);
             client.setTcpNoDelay(true);
             onward.setTcpNoDelay(true);
@@ -137,13 +109,13 @@ public final class LoopbackProxy implements AutoCloseable {
             forget(client, onward);
             return;
         }
-        forward(client, onward, bytesToBroker::addAndGet);
-        forward(onward, client, bytesToClient::addAndGet);
+        forward(client, onward);
+        forward(onward, client);
     }
 
-    private void forward(Socket from, Socket to, IntConsumer onForwarded) {
+    private void forward(Socket from, Socket to) {
         if (delayNs == 0) {
-            start(() -> pump(from, to, onForwarded));
+            start(() -> pump(from, to));
             return;
         }
         DelayLine line = new DelayLine(() -> delayNs);
@@ -156,7 +128,7 @@ public final class LoopbackProxy implements AutoCloseable {
         });
         start(() -> {
             try {
-                line.drain(to.getOutputStream(), onForwarded);
+                line.drain(to.getOutputStream(), bytes::addAndGet);
             } catch (IOException | InterruptedException _) {
                 // The connection was cut or one side closed it. Close the other side too.
             } finally {
@@ -165,34 +137,20 @@ public final class LoopbackProxy implements AutoCloseable {
         });
     }
 
-    private void pump(Socket from, Socket to, IntConsumer onForwarded) {
-        byte[] buffer = new byte[speed.chunkSize()];
-        long dueNs = System.nanoTime();
+    private void pump(Socket from, Socket to) {
+        byte[] buffer = new byte[BUFFER_SIZE];
         try {
             InputStream in = from.getInputStream();
             OutputStream out = to.getOutputStream();
             for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
-                if (speed.isLimited()) {
-                    dueNs = awaitTransmission(dueNs, length);
-                }
                 out.write(buffer, 0, length);
-                onForwarded.accept(length);
+                bytes.addAndGet(length);
             }
         } catch (IOException _) {
             // The connection was cut or one side closed it. Close the other side too.
         } finally {
             forget(from, to);
         }
-    }
-
-    /** Waits for as long as the link takes for these bytes. Returns the time at which they were due. */
-    private long awaitTransmission(long previousDueNs, int length) {
-        long nowNs = System.nanoTime();
-        long dueNs = (nowNs - previousDueNs < CATCH_UP_NS ? previousDueNs : nowNs) + speed.transmissionNs(length);
-        for (; dueNs - nowNs > 0; nowNs = System.nanoTime()) {
-            LockSupport.parkNanos(dueNs - nowNs);
-        }
-        return dueNs;
     }
 
     private void forget(Socket one, Socket other) {

@@ -69,23 +69,6 @@ public interface ProviderPreset {
         throw new ProviderException("provider takes no JVM options: name=" + name() + " option=" + option);
     }
 
-    /**
-     * Returns a preset that starts this many shards, and partitions all queues over them.
-     *
-     * @throws ProviderException if this is not a preset for a single Epona broker
-     */
-    default ProviderPreset withShards(int count) throws ProviderException {
-        throw new ProviderException("provider is not a single Epona broker: name=" + name());
-    }
-
-    /** The URLs of further brokers that must accept clients before {@link #configure}. */
-    default List<String> otherUrls(int port) {
-        return List.of();
-    }
-
-    /** Configures what can be set only on the running broker. */
-    default void configure(int port) throws ProviderException {}
-
     /** The client and broker jars, downloaded if necessary. */
     List<Path> jars() throws ProviderException;
 

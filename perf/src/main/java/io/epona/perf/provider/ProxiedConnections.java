@@ -8,25 +8,23 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Creates connections that each pass through their own proxy and can be cut or rate-limited individually. Each has its
- * own factory, because a client may share one socket among connections to the same address. Not thread-safe.
+ * Creates connections that each pass through their own proxy and can be cut individually. Each has its own factory,
+ * because a client may share one socket among connections to the same address. Not thread-safe.
  */
 public final class ProxiedConnections implements ConnectionSupplier, AutoCloseable {
     private final ConnectionFactorySpec spec;
     private final InetSocketAddress broker;
-    private final LinkSpeed speed;
     private final List<LoopbackProxy> detours = new ArrayList<>();
 
-    ProxiedConnections(ConnectionFactorySpec spec, LinkSpeed speed) throws ProviderException {
+    ProxiedConnections(ConnectionFactorySpec spec) throws ProviderException {
         this.spec = spec;
-        this.speed = speed;
-        broker = spec.address(speed.isLimited() ? "a slow link" : "cutting connections");
+        broker = spec.address("cutting connections");
     }
 
     @Override
     public Connection connect() throws JMSException {
         try {
-            LoopbackProxy detour = new LoopbackProxy(broker, speed);
+            LoopbackProxy detour = LoopbackProxy.delaying(broker, 0);
             detours.add(detour);
             return spec.through(detour).connections().connect();
         } catch (IOException | ProviderException e) {
@@ -49,16 +47,6 @@ public final class ProxiedConnections implements ConnectionSupplier, AutoCloseab
     /** Lets all connections reach the broker again. */
     public void restore() {
         detours.forEach(LoopbackProxy::restore);
-    }
-
-    /** The bytes that all connections have received. */
-    public long bytesToClients() {
-        return detours.stream().mapToLong(LoopbackProxy::bytesToClient).sum();
-    }
-
-    /** Lets the existing connections run at full speed. */
-    public void removeRateLimit() {
-        detours.forEach(LoopbackProxy::removeRateLimit);
     }
 
     @Override

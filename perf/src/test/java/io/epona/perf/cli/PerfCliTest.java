@@ -130,33 +130,8 @@ class PerfCliTest {
 
     @Test
     void shouldNotSetUpAnAlreadyRunningBroker() {
-        for (String command : List.of("replay", "search", "isolation", "backlog", "delays")) {
-            assertEquals(2, perf(command, "--url", broker.uri()), command);
-        }
         assertEquals(2, perfOnBroker("run", "--set", "destinations.#.retentionMs=1"));
         assertTrue(err.toString().contains("leave out --url and --factory"), err.toString());
-    }
-
-    @Test
-    void shouldMeasureABacklogBesideItsBaseline() throws Exception {
-        Path json = directory.resolve("backlog.json");
-
-        int code = perf(
-                "backlog",
-                "--messages",
-                "2500",
-                "--baseline",
-                "10",
-                "--data",
-                directory.toString(),
-                "--json",
-                json.toString());
-
-        assertEquals(0, code, err.toString());
-        String result = Files.readString(json);
-        for (String figure : List.of("baseline: received/s", "paged: received/s", "paged: start after a kill, ms")) {
-            assertTrue(result.contains(figure), result);
-        }
     }
 
     @Test
@@ -189,79 +164,14 @@ class PerfCliTest {
     void shouldRejectBacklogOptionsThatWouldBeIgnored() {
         assertEquals(2, perf("backlog", "--topics", "99"));
         assertEquals(2, perf("backlog", "--topics", "100", "--cold"));
-        assertEquals(2, perf("backlog", "--rest", "1"));
-        assertEquals(2, perf("backlog", "--cold", "--baseline", "1"));
+        assertEquals(2, perf("backlog", "--topics", "100", "--rest", "1"));
+        assertEquals(2, perf("backlog"));
         assertEquals(2, perf("backlog", "--cold", "--rest", "-1"));
     }
 
     @Test
-    void shouldMeasureDelaysBesideTheirBaseline() throws Exception {
-        Path json = directory.resolve("delays.json");
-
-        // A single message is sent before any lead has passed.
-        int code = perf("delays", "--messages=1", "--lead=1", "--spread=1", "--data=" + directory, "--json=" + json);
-
-        assertEquals(0, code, err.toString());
-        String result = Files.readString(json);
-        assertTrue(result.contains("baseline: late max, ms") && result.contains("paged: late max, ms"), result);
-    }
-
-    @Test
-    void shouldMeasureIsolation() throws Exception {
-        Path json = directory.resolve("isolation.json");
-
-        int code = perfOnBroker(
-                "isolation", "--rows", "catch-up", "--duration", "0.05", "--timeout", "60", "--json", json.toString());
-
-        assertEquals(0, code, err + " " + out);
-        assertTrue(out.toString().startsWith("catch-up: p99 ratio "), out.toString());
-        assertTrue(Files.readString(json).contains("\"p99Ratio\""), Files.readString(json));
-    }
-
-    @Test
-    void shouldMeasureABystanderBesideAFrozenAndADrainingShard() throws Exception {
-        Path json = directory.resolve("shards.json");
-
-        int code = perf(
-                "shard-isolation",
-                "--backlog=500",
-                "--duration=1",
-                "--warmup=1",
-                "--data=" + directory,
-                "--json=" + json);
-
-        assertEquals(0, code, err + " " + out);
-        String result = Files.readString(json);
-        assertTrue(result.contains("frozen: rate against idle") && result.contains("move: p99 against idle"), result);
-    }
-
-    @Test
-    void shouldMeasureAStandbyAndASwitchover() throws Exception {
-        Path json = directory.resolve("standby.json");
-
-        int code = perf(
-                "standby",
-                "--window=0",
-                "--backlog=500",
-                "--rounds=1",
-                "--duration=1",
-                "--data=" + directory,
-                "--json=" + json);
-
-        // Whether a busy machine sustains the rate is a matter of time.
-        assertTrue(code == PerfExitCode.DONE || code == PerfExitCode.MISSED_RATE, err + " " + out);
-        String result = Files.readString(json);
-        assertTrue(result.contains("lag p99, ms") && result.contains("longest delivery in a switchover"), result);
-        assertEquals(2, perf("standby", "--rounds=0"));
-    }
-
-    @Test
-    void shouldRejectBadIsolationOptions() {
-        assertEquals(2, perf("shard-isolation", "--backlog", "0"));
-        assertEquals(2, perf("isolation", "--rows", "nothing"));
-        assertEquals(2, perf("isolation", "--duration", "0"));
-        assertEquals(1, perf("isolation", "--epona", directory.toString()));
-        assertTrue(err.toString().contains("no such row: row=nothing known=full-queue,"), err.toString());
+    void shouldRejectADirectoryThatIsNoCheckout() {
+        assertEquals(1, perf("run", "--epona", directory.toString()));
         assertTrue(err.toString().contains("not a built checkout"), err.toString());
     }
 
