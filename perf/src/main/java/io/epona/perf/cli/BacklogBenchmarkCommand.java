@@ -111,7 +111,9 @@ final class BacklogBenchmarkCommand implements Callable<Integer> {
 
     private void measureTopics() throws Exception {
         int minimum = BASELINE_TOPICS * TOPICS_PER_SUBSCRIPTION;
-        require(topics >= minimum && topics <= MAX_TOPICS, "topics=" + topics + " allowed=" + minimum + ".." + MAX_TOPICS);
+        require(
+                topics >= minimum && topics <= MAX_TOPICS,
+                "topics=" + topics + " allowed=" + minimum + ".." + MAX_TOPICS);
         int subscriptions = topics / TOPICS_PER_SUBSCRIPTION;
         int count = MESSAGES_PER_TOPIC * topics;
         measureTopics(each -> each.runWildcards(BASELINE_TOPICS, BASELINE_TOPICS, count));

@@ -2,7 +2,6 @@ package io.epona.perf.cli;
 
 import static io.epona.perf.cli.PerfCommandException.require;
 
-import io.epona.perf.idiom.Idiom;
 import io.epona.perf.idiom.IdiomBenchmark;
 import io.epona.perf.idiom.IdiomReport;
 import io.epona.perf.idiom.IdiomResult;
@@ -29,8 +28,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "idioms",
         sortOptions = false,
-        description = "Compares JMS providers on the call sequences of ordinary applications, such as a session per"
-                + " send, request and reply, XA and selectors. Prints medians, ranges and the lead over each peer.")
+        description =
+                "Compares JMS providers on the call sequences of ordinary applications, such as a session per"
+                        + " send, request and reply, XA and selectors, or on single features. Prints medians, ranges and the lead over each peer.")
 final class IdiomsBenchmarkCommand implements Callable<Integer> {
     private static final int MAX_SCALE = 100;
     private static final int MAX_S = 86_400;
@@ -56,7 +56,8 @@ final class IdiomsBenchmarkCommand implements Callable<Integer> {
             names = "--rows",
             paramLabel = "IDIOM",
             split = ",",
-            description = "Idioms to run (default: all but listener-pool); see --list.")
+            defaultValue = "applications",
+            description = "Idioms from --list, or the groups applications and features (default: ${DEFAULT-VALUE}).")
     private List<String> idioms;
 
     @Option(names = "--list", description = "List the idioms and exit.")
@@ -72,7 +73,8 @@ final class IdiomsBenchmarkCommand implements Callable<Integer> {
             names = "--scale",
             paramLabel = "N",
             defaultValue = "1",
-            description = "Multiplies the 500 selectors and the 20,000 stale replies (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Multiplies the 500 selectors or queues, and the 20,000 stale replies (default: ${DEFAULT-VALUE}).")
     private int scale;
 
     @Option(
@@ -127,13 +129,13 @@ final class IdiomsBenchmarkCommand implements Callable<Integer> {
     }
 
     private List<IdiomRow> rows() throws PerfCommandException {
-        List<String> ids = new ArrayList<>(idioms == null ? IdiomRow.idiomIds() : idioms);
-        if (idioms == null) {
-            ids.remove(Idiom.LISTENER_POOL.id());
-        }
+        List<String> ids = new ArrayList<>(idioms);
         ids.addAll(variants);
         try {
-            return ids.stream().map(IdiomRow::parse).distinct().toList();
+            return ids.stream()
+                    .flatMap(id -> IdiomRow.parse(id).stream())
+                    .distinct()
+                    .toList();
         } catch (IllegalArgumentException e) {
             throw new PerfCommandException(PerfExitCode.USAGE, e.getMessage(), e);
         }

@@ -26,6 +26,11 @@ final class CountedQueue {
         }
     }
 
+    /** The correlation id that {@link #fillTo} gives the message at this position. */
+    static String correlationId(long position) {
+        return "stale-" + position;
+    }
+
     Queue queue() {
         return queue;
     }
@@ -41,7 +46,7 @@ final class CountedQueue {
             MessageProducer producer = session.createProducer(queue);
             while (depth < target) {
                 Message message = IdiomClients.message(session);
-                message.setJMSCorrelationID("stale-" + depth);
+                message.setJMSCorrelationID(correlationId(depth));
                 producer.send(message);
                 if (++depth % BATCH == 0) {
                     session.commit();

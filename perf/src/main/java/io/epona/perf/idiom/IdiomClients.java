@@ -14,12 +14,16 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Owns the connections and queues of one idiom on one provider. Not thread-safe. */
 final class IdiomClients implements AutoCloseable {
     static final long TIMEOUT_MS = 30_000;
+    static final String SEQUENCE = "sequence";
 
     private static final String BODY = "x".repeat(1024);
 
@@ -29,6 +33,7 @@ final class IdiomClients implements AutoCloseable {
     private final ConnectionSupplier connections;
     private final Deque<Connection> open = new ArrayDeque<>();
     private final List<CountedQueue> queues = new ArrayList<>();
+    private final List<IdiomLoad.Operation> lastSteps = new ArrayList<>();
     private final AtomicReference<Exception> listenerFailure = new AtomicReference<>();
     private ConnectionSupplier xaConnections;
 
@@ -55,6 +60,27 @@ final class IdiomClients implements AutoCloseable {
         return session.createTextMessage(BODY);
     }
 
+    static Message message(Session session, long sequence) throws JMSException {
+        Message message = message(session);
+        message.setLongProperty(SEQUENCE, sequence);
+        return message;
+    }
+
+    static void requireSequence(Message message, long expected) throws JMSException {
+        long sequence = message.getLongProperty(SEQUENCE);
+        if (sequence != expected) {
+            throw new JMSException(
+                    "a message was lost, duplicated or reordered: expected=" + expected + " received=" + sequence);
+        }
+    }
+
+    /** Fails the idiom unless the condition holds. The value is appended to the problem only then. */
+    static void require(boolean holds, String problem, Object value) throws JMSException {
+        if (!holds) {
+            throw new JMSException(problem + value);
+        }
+    }
+
     static Message receive(MessageConsumer consumer) throws JMSException {
         Message message = consumer.receive(TIMEOUT_MS);
         if (message == null) {
@@ -72,6 +98,23 @@ final class IdiomClients implements AutoCloseable {
         Connection connection = connection();
         connection.start();
         return session(connection, mode);
+    }
+
+    /** As {@link #session(int)}, for durable subscriptions. */
+    Session sessionWithClientId(int mode) throws JMSException {
+        Connection connection = connection();
+        connection.setClientID("perf-" + UUID.randomUUID());
+        connection.start();
+        return session(connection, mode);
+    }
+
+    /** Returns a session whose asynchronous sends complete only when the broker has confirmed them. */
+    Session asyncSession() throws JMSException, ProviderException {
+        String all = Stream.concat(Stream.of(options), target.asyncSendOption().stream())
+                .filter(option -> !option.isEmpty())
+                .collect(Collectors.joining("&"));
+        open.add(target.connector(false, all).connect());
+        return session(open.getLast(), Session.AUTO_ACKNOWLEDGE);
     }
 
     /** @throws ProviderException if the provider has no XA */
@@ -118,9 +161,14 @@ final class IdiomClients implements AutoCloseable {
             try {
                 listener.onMessage(message);
             } catch (JMSException | RuntimeException e) {
-                listenerFailure.compareAndSet(null, e);
+                onListenerFailure(e);
             }
         });
+    }
+
+    /** May be called on any thread. */
+    void onListenerFailure(Exception failure) {
+        listenerFailure.compareAndSet(null, failure);
     }
 
     void checkListeners() throws JMSException {
@@ -129,9 +177,18 @@ final class IdiomClients implements AutoCloseable {
         }
     }
 
+    /** Adds a check or a clean-up for {@link #finish}, which runs while the connections are open. */
+    void atFinish(IdiomLoad.Operation step) {
+        lastSteps.add(step);
+    }
+
     /** Closes the connections, and checks what is left in the queues. */
-    void finish() throws JMSException {
+    void finish() throws JMSException, InterruptedException {
+        for (IdiomLoad.Operation step : lastSteps) {
+            step.perform();
+        }
         close();
+        checkListeners();
         for (CountedQueue queue : queues) {
             queue.drainAndVerify(TIMEOUT_MS);
         }

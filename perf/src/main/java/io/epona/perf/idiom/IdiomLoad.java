@@ -8,10 +8,10 @@ interface IdiomLoad {
     /** Performs at least one operation, and then continues until the time is up or its backlog is used up. */
     Sample run(long limitNs) throws Exception;
 
-    /**
-     * @param elapsedNs the time that the operations took, without that of refilling a backlog
-     * @param bytes their traffic; 0 if it was not counted
-     */
+    /** Runs before each sample. Neither its time nor its CPU time counts. */
+    default void prepare() throws JMSException {}
+
+    /** @param bytes the traffic of the operations; 0 if it was not counted */
     record Sample(long operations, long elapsedNs, long bytes) {
         static Sample since(long startNs, long operations) {
             return new Sample(operations, System.nanoTime() - startNs, 0);
@@ -25,29 +25,34 @@ interface IdiomLoad {
 
     /** Repeats an operation on the calling thread. */
     static IdiomLoad repeating(Operation operation) {
+        return repeating(1, operation);
+    }
+
+    /** Repeats a pass that counts as several operations. */
+    static IdiomLoad repeating(int operations, Operation pass) {
         return limitNs -> {
             long startNs = System.nanoTime();
             long count = 0;
             do {
-                operation.perform();
-                count++;
+                pass.perform();
+                count += operations;
             } while (System.nanoTime() - startNs < limitNs);
             return Sample.since(startNs, count);
         };
     }
 
-    /** Runs for the duration, and returns the sum of the samples. */
-    default Sample measure(long durationNs) throws Exception {
-        long endNs = System.nanoTime() + durationNs;
-        long operations = 0;
-        long elapsedNs = 0;
-        long bytes = 0;
-        do {
-            Sample sample = run(endNs - System.nanoTime());
-            operations += sample.operations();
-            elapsedNs += sample.elapsedNs();
-            bytes += sample.bytes();
-        } while (System.nanoTime() - endNs < 0);
-        return new Sample(operations, elapsedNs, bytes);
+    /** Returns a load that finds this many messages in the queue whenever it runs. */
+    static IdiomLoad refilling(CountedQueue queue, int depth, IdiomLoad load) {
+        return new IdiomLoad() {
+            @Override
+            public void prepare() throws JMSException {
+                queue.fillTo(depth);
+            }
+
+            @Override
+            public Sample run(long limitNs) throws Exception {
+                return load.run(limitNs);
+            }
+        };
     }
 }

@@ -1,6 +1,7 @@
 package io.epona.perf.idiom;
 
 import io.epona.perf.idiom.IdiomResult.Status;
+import io.epona.perf.machine.CpuMeter;
 import io.epona.perf.provider.BenchmarkTarget;
 import io.epona.perf.provider.ProviderException;
 import java.util.ArrayList;
@@ -25,6 +26,8 @@ final class IdiomMeasurement {
     private final ExecutorService thread = Executors.newSingleThreadExecutor();
     private final List<Double> ratesPerS = new ArrayList<>();
     private final List<Long> bytesPerOperation = new ArrayList<>();
+    private final List<Double> brokerCpuUs = new ArrayList<>();
+    private CpuMeter cpu;
     private IdiomClients clients;
     private IdiomLoad load;
     private Future<?> step;
@@ -37,28 +40,50 @@ final class IdiomMeasurement {
 
     void startSetUp(Idiom idiom, BenchmarkTarget target, String options, IdiomSizes sizes) {
         start(0, () -> {
+            cpu = new CpuMeter(target.processes());
             clients = new IdiomClients(target, options, sizes);
             load = idiom.open(clients);
         });
     }
 
     void startWarmUp(long durationNs) {
-        start(durationNs, () -> measure(durationNs));
+        start(durationNs, () -> measure(durationNs, false));
     }
 
     void startRound(long durationNs) {
-        start(durationNs, () -> {
-            IdiomLoad.Sample sample = measure(durationNs);
-            ratesPerS.add(sample.operations() * 1e9 / sample.elapsedNs());
-            if (sample.bytes() > 0) {
-                bytesPerOperation.add(sample.bytes() / sample.operations());
-            }
-        });
+        start(durationNs, () -> measure(durationNs, true));
     }
 
-    private IdiomLoad.Sample measure(long durationNs) throws Exception {
+    private void measure(long durationNs, boolean isRecorded) throws Exception {
+        long endNs = System.nanoTime() + durationNs;
+        long operations = 0;
+        long elapsedNs = 0;
+        long bytes = 0;
+        long cpuNs = 0;
+        do {
+            long leftNs = endNs - System.nanoTime();
+            load.prepare();
+            long cpuBeforeNs = cpu.brokerNs();
+            IdiomLoad.Sample sample = run(leftNs);
+            cpuNs += cpu.brokerNs() - cpuBeforeNs;
+            operations += sample.operations();
+            elapsedNs += sample.elapsedNs();
+            bytes += sample.bytes();
+        } while (System.nanoTime() - endNs < 0);
+        if (isRecorded) {
+            ratesPerS.add(operations * 1e9 / elapsedNs);
+            if (bytes > 0) {
+                bytesPerOperation.add(bytes / operations);
+            }
+            if (!cpu.brokers().isEmpty()) {
+                brokerCpuUs.add(cpuNs / 1e3 / operations);
+            }
+        }
+    }
+
+    private IdiomLoad.Sample run(long leftNs) throws Exception {
         try {
-            return load.measure(durationNs);
+            return load.run(leftNs);
         } finally {
             // A listener's exception is the cause of the timeout that follows it.
             clients.checkListeners();
@@ -104,7 +129,12 @@ final class IdiomMeasurement {
 
     IdiomResult result() {
         if (failure == null) {
-            return new IdiomResult(Status.VERIFIED, List.copyOf(ratesPerS), "", List.copyOf(bytesPerOperation));
+            return new IdiomResult(
+                    Status.VERIFIED,
+                    List.copyOf(ratesPerS),
+                    "",
+                    List.copyOf(bytesPerOperation),
+                    List.copyOf(brokerCpuUs));
         }
         // Once the ordinary factory is loaded, only the XA factory can be missing.
         return clients != null && failure instanceof ProviderException

@@ -10,18 +10,21 @@ import java.util.stream.Stream;
  */
 public record IdiomRow(Idiom idiom, String options) {
     /**
-     * Parses {@code IDIOM} or {@code IDIOM?OPTIONS}.
+     * Parses {@code NAME} or {@code NAME?OPTIONS}, where the name is that of an idiom or of a group.
      *
      * @throws IllegalArgumentException if there is no such idiom
      */
-    public static IdiomRow parse(String text) {
+    public static List<IdiomRow> parse(String text) {
         String[] parts = text.split("\\?", 2);
-        int index = idiomIds().indexOf(parts[0]);
-        if (index < 0) {
-            throw new IllegalArgumentException(
-                    "no such idiom: idiom=" + parts[0] + " known=" + String.join(",", idiomIds()));
+        List<IdiomRow> rows = Stream.of(Idiom.values())
+                .filter(idiom -> idiom.id().equals(parts[0]) || idiom.group().equals(parts[0]))
+                .map(idiom -> new IdiomRow(idiom, parts.length > 1 ? parts[1] : ""))
+                .toList();
+        if (rows.isEmpty()) {
+            throw new IllegalArgumentException("no such idiom: idiom=" + parts[0] + " known=applications,features,"
+                    + String.join(",", idiomIds()));
         }
-        return new IdiomRow(Idiom.values()[index], parts.length > 1 ? parts[1] : "");
+        return rows;
     }
 
     /** The ids of all idioms. */

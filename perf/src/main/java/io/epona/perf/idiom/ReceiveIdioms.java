@@ -1,5 +1,7 @@
 package io.epona.perf.idiom;
 
+import io.epona.perf.provider.ProviderException;
+import jakarta.jms.CompletionListener;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.Destination;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /** The idioms whose rate depends on dispatch and acknowledgement. */
@@ -33,8 +36,7 @@ final class ReceiveIdioms {
         int backlog = clients.sizes().backlog();
         CountedQueue queue = clients.newQueue(backlog);
         Session session = clients.session(mode);
-        return limitNs -> {
-            queue.fillTo(backlog);
+        return IdiomLoad.refilling(queue, backlog, limitNs -> {
             long startNs = System.nanoTime();
             try (MessageConsumer consumer = session.createConsumer(queue.queue())) {
                 int count = 0;
@@ -49,7 +51,7 @@ final class ReceiveIdioms {
                 queue.count(-count);
                 return IdiomLoad.Sample.since(startNs, count);
             }
-        };
+        });
     }
 
     /** Sends non-persistent messages, each of which matches the selector of one consumer. */
@@ -58,24 +60,79 @@ final class ReceiveIdioms {
         Destination destination = isTopic
                 ? session.createTopic(clients.newDestinationName(true))
                 : clients.newQueue(0).queue();
-        Semaphore window = new Semaphore(IN_FLIGHT);
+        Semaphore window = new Semaphore(0);
         listenToEachStore(clients, destination, window);
         MessageProducer producer = session.createProducer(destination);
         producer.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
         Random stores = new Random(1);
-        int storeCount = clients.sizes().selectors();
-        IdiomLoad sends = IdiomLoad.repeating(() -> {
-            awaitDeliveries(window, 1);
+        int storeCount = clients.sizes().consumers();
+        return windowed(window, 1, () -> {
             Message message = IdiomClients.message(session);
             message.setStringProperty(STORE, "s" + stores.nextInt(storeCount));
             producer.send(message);
         });
+    }
+
+    /**
+     * Sends to the listener of a queue or, if there are several, to the subscribers of a topic. Persistent messages are
+     * sent asynchronously.
+     */
+    static IdiomLoad stream(IdiomClients clients, int listeners, boolean isPersistent)
+            throws JMSException, ProviderException {
+        Session session = isPersistent ? clients.asyncSession() : clients.session(Session.AUTO_ACKNOWLEDGE);
+        Destination destination = listeners > 1
+                ? session.createTopic(clients.newDestinationName(true))
+                : clients.newQueue(0).queue();
+        Semaphore window = new Semaphore(0);
+        for (int i = 0; i < listeners; i++) {
+            AtomicLong received = new AtomicLong();
+            clients.listen(clients.session(Session.AUTO_ACKNOWLEDGE).createConsumer(destination), message -> {
+                window.release();
+                IdiomClients.requireSequence(message, received.getAndIncrement());
+            });
+        }
+        MessageProducer producer = session.createProducer(destination);
+        AtomicLong sent = new AtomicLong();
+        if (!isPersistent) {
+            producer.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
+            return windowed(
+                    window, listeners, () -> producer.send(IdiomClients.message(session, sent.getAndIncrement())));
+        }
+        CompletionListener confirmations = new CompletionListener() {
+            @Override
+            public void onCompletion(Message message) {
+                window.release();
+            }
+
+            @Override
+            public void onException(Message message, Exception failure) {
+                clients.onListenerFailure(failure);
+                window.release();
+            }
+        };
+        return windowed(
+                window,
+                listeners + 1,
+                () -> producer.send(IdiomClients.message(session, sent.getAndIncrement()), confirmations));
+    }
+
+    /**
+     * Repeats a send while the window has room, and then waits for the messages that are underway.
+     *
+     * @param window has no permits yet
+     * @param permits the number of deliveries and confirmations of one message, each of which releases a permit
+     */
+    private static IdiomLoad windowed(Semaphore window, int permits, IdiomLoad.Operation send) {
+        IdiomLoad sends = IdiomLoad.repeating(() -> {
+            awaitDeliveries(window, permits);
+            send.perform();
+        });
         return limitNs -> {
+            window.release(IN_FLIGHT * permits);
             long startNs = System.nanoTime();
             long count = sends.run(limitNs).operations();
-            awaitDeliveries(window, IN_FLIGHT);
+            awaitDeliveries(window, IN_FLIGHT * permits);
             requireNoSurplus(window);
-            window.release(IN_FLIGHT);
             return IdiomLoad.Sample.since(startNs, count);
         };
     }
@@ -84,7 +141,7 @@ final class ReceiveIdioms {
             throws JMSException {
         Connection connection = clients.connection();
         Session session = IdiomClients.session(connection, Session.AUTO_ACKNOWLEDGE);
-        for (int i = 0; i < clients.sizes().selectors(); i++) {
+        for (int i = 0; i < clients.sizes().consumers(); i++) {
             String store = "s" + i;
             clients.listen(session.createConsumer(destination, STORE + " = '" + store + "'"), message -> {
                 String addressed = message.getStringProperty(STORE);
@@ -105,8 +162,7 @@ final class ReceiveIdioms {
             sessions.add(clients.session(Session.AUTO_ACKNOWLEDGE));
         }
         int count = Math.min(JOBS, clients.sizes().backlog());
-        return _ -> {
-            jobs.fillTo(count);
+        return IdiomLoad.refilling(jobs, count, _ -> {
             Semaphore done = new Semaphore(0);
             List<MessageConsumer> workers = new ArrayList<>();
             long startNs = System.nanoTime();
@@ -127,7 +183,7 @@ final class ReceiveIdioms {
             requireNoSurplus(done);
             jobs.count(-count);
             return sample;
-        };
+        });
     }
 
     /** The listeners of one connection start together on a backlog of jobs of random lengths. */
@@ -135,8 +191,7 @@ final class ReceiveIdioms {
         CountedQueue jobs = clients.newQueue(0);
         int count = Math.min(POOL_JOBS, clients.sizes().backlog());
         Random lengths = new Random(1);
-        return _ -> {
-            jobs.fillTo(count);
+        return IdiomLoad.refilling(jobs, count, _ -> {
             Semaphore done = new Semaphore(0);
             long bytesBefore = clients.networkBytes();
             long elapsedNs;
@@ -156,7 +211,7 @@ final class ReceiveIdioms {
             requireNoSurplus(done);
             jobs.count(-count);
             return new IdiomLoad.Sample(count, elapsedNs, clients.networkBytes() - bytesBefore);
-        };
+        });
     }
 
     private static void awaitDeliveries(Semaphore deliveries, int count) throws JMSException, InterruptedException {

@@ -204,11 +204,14 @@ public final class BenchmarkTarget implements AutoCloseable {
         if (workload.isXa()) {
             return jmsDriver(connector(true));
         }
-        Optional<String> option = preset != null && workload.producerSettings().window() > 0
-                ? preset.asyncSendOption()
-                : Optional.empty();
+        Optional<String> option = workload.producerSettings().window() > 0 ? asyncSendOption() : Optional.empty();
         return (option.isPresent() ? factory.withOption(option.get()) : factory)
                 .createDriver(connections -> jmsDriver(tracked(connections)));
+    }
+
+    /** See {@link ProviderPreset#asyncSendOption}. */
+    public Optional<String> asyncSendOption() {
+        return preset == null ? Optional.empty() : preset.asyncSendOption();
     }
 
     private BenchmarkDriver jmsDriver(ConnectionSupplier connections) {

@@ -15,8 +15,8 @@ import io.epona.testing.Full;
 import jakarta.jms.JMSException;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,10 +28,10 @@ class IdiomBenchmarkTest {
     private static final IdiomSizes SMALL = new IdiomSizes(5, 20, 20, 20);
     private static final long ROUND_NS = 10_000_000;
 
-    private EponaBroker broker;
+    private static EponaBroker broker;
 
-    @BeforeEach
-    void startBroker(@TempDir Path directory) throws Exception {
+    @BeforeAll
+    static void startBroker(@TempDir Path directory) throws Exception {
         broker = EponaBroker.builder()
                 .dataDirectory(directory)
                 .durability(Durability.OS)
@@ -39,8 +39,8 @@ class IdiomBenchmarkTest {
                 .start();
     }
 
-    @AfterEach
-    void stopBroker() {
+    @AfterAll
+    static void stopBroker() {
         broker.close();
     }
 
@@ -50,7 +50,8 @@ class IdiomBenchmarkTest {
     }
 
     private List<IdiomResult> measure(String row, BenchmarkTarget... targets) throws InterruptedException {
-        return new IdiomBenchmark(List.of(targets), SMALL).measure(IdiomRow.parse(row), 0, ROUND_NS, 2);
+        return new IdiomBenchmark(List.of(targets), SMALL)
+                .measure(IdiomRow.parse(row).getFirst(), 0, ROUND_NS, 2);
     }
 
     @ParameterizedTest
@@ -64,13 +65,27 @@ class IdiomBenchmarkTest {
     }
 
     @Test
+    void shouldFailARowWhoseMessageIsNotIntact() throws Exception {
+        MessageShape shape = new MessageShape(
+                MessageShape.map(1).writer(), MessageShape.map(2).check());
+        try (IdiomClients clients = new IdiomClients(target(EponaConnectionFactory.class), "", SMALL)) {
+            IdiomLoad load = BatchIdioms.transfer(clients, 1, shape);
+
+            JMSException e = assertThrows(JMSException.class, () -> load.run(0));
+
+            assertTrue(e.getMessage().startsWith("a message is wrong"), e.getMessage());
+        }
+    }
+
+    @Test
     void shouldCountThePoolsTrafficWithoutThatOfRefilling() throws Exception {
         try (BenchmarkTarget target = target(EponaConnectionFactory.class)) {
             target.delayNetwork(100);
             IdiomBenchmark benchmark = new IdiomBenchmark(List.of(target), new IdiomSizes(5, 20, 500, 20));
 
-            IdiomResult result =
-                    benchmark.measure(IdiomRow.parse("listener-pool"), 0, 0, 1).getFirst();
+            IdiomResult result = benchmark
+                    .measure(IdiomRow.parse("listener-pool").getFirst(), 0, 0, 1)
+                    .getFirst();
 
             long bytes = result.bytesPerOperation().getFirst();
             assertTrue(bytes > 1024 && bytes < 2 * 1024, "bytes=" + bytes);
@@ -100,7 +115,7 @@ class IdiomBenchmarkTest {
     @ParameterizedTest
     @CsvSource({"1, lost", "-1, duplicated"})
     void shouldNoticeAWrongNumberOfMessages(int miscount, String finding) throws Exception {
-        CountedQueue queue = new CountedQueue(new EponaConnectionFactory(broker.uri())::createConnection, "planted");
+        CountedQueue queue = new CountedQueue(new EponaConnectionFactory(broker.uri())::createConnection, finding);
         queue.fillTo(3);
         queue.count(miscount);
 

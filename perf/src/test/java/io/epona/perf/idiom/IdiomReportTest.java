@@ -8,15 +8,20 @@ import io.epona.perf.idiom.IdiomResult.Status;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class IdiomReportTest {
-    private static final IdiomRow SEND = IdiomRow.parse("send");
+    private static final IdiomRow SEND = new IdiomRow(Idiom.SEND, "");
 
     private final IdiomReport report = new IdiomReport(List.of("ours", "theirs"));
 
     private static IdiomResult rates(Double... ratesPerS) {
         return new IdiomResult(Status.VERIFIED, List.of(ratesPerS), "");
+    }
+
+    private static IdiomResult cpuUs(double cpuUs) {
+        return new IdiomResult(Status.VERIFIED, List.of(1.0), "", List.of(), List.of(cpuUs));
     }
 
     @Test
@@ -25,6 +30,23 @@ class IdiomReportTest {
 
         assertEquals("send  300 (100 to 900)  200 (150 to 210)  1.50", line);
         assertFalse(report.hasFailures());
+    }
+
+    @Test
+    void shouldReportLessCpuTimeAsALead() {
+        report.add(SEND, List.of(cpuUs(2), cpuUs(6)));
+
+        assertTrue(report.text().matches("(?s).*broker CPU.*send +2.00 +6.00 +3.00\n"), report.text());
+    }
+
+    @Test
+    void shouldSelectEachIdiomWithOneGroup() {
+        List<String> ids = Stream.of("applications", "features")
+                .flatMap(group -> IdiomRow.parse(group).stream())
+                .map(IdiomRow::id)
+                .toList();
+
+        assertEquals(IdiomRow.idiomIds(), ids);
     }
 
     @Test
