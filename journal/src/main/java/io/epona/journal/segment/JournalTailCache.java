@@ -8,13 +8,12 @@ import java.util.Arrays;
  * budget allows, for fast reads. Owner thread only; allocates only while it grows.
  */
 public final class JournalTailCache {
-    /** The buffer of a longer record is released at once, since the next one may need its memory. */
+    /** A longer buffer that cannot be a spare is released at once, since the next record may need its memory. */
     private static final int MAX_RETIRED_LENGTH = 1024 * 1024;
 
     private final int bufferLength;
     private final int budget;
-    private final int spareLimit;
-    private final ArrayDeque<JournalWriteBuffer> spares = new ArrayDeque<>();
+    private final SpareWriteBuffers spares;
 
     /**
      * Buffers evicted during this batch. They are not reused yet: the owner may be copying a record from one to the end
@@ -32,7 +31,7 @@ public final class JournalTailCache {
     public JournalTailCache(int bufferLength, int budget, int spareLength) {
         this.bufferLength = bufferLength;
         this.budget = budget;
-        this.spareLimit = Math.max(2, spareLength / bufferLength);
+        this.spares = new SpareWriteBuffers(bufferLength, spareLength);
     }
 
     /** Adds an empty buffer for at least {@code minimumLength} bytes from a position, and ends the newest before. */
@@ -45,8 +44,7 @@ public final class JournalTailCache {
             long durablePosition) {
         int length = Math.max(bufferLength, minimumLength);
         evict(length, durablePosition);
-        JournalWriteBuffer buffer =
-                length == bufferLength && !spares.isEmpty() ? spares.pop() : new JournalWriteBuffer(length);
+        JournalWriteBuffer buffer = spares.take(length);
         buffer.reset(segmentBase, segmentLength, createdMs, position);
         if (count > 0) {
             newest().linkTo(buffer);
@@ -56,7 +54,7 @@ public final class JournalTailCache {
         }
         ring[oldest + count & ring.length - 1] = buffer;
         count++;
-        retainedLength += length;
+        retainedLength += buffer.capacity();
         return buffer;
     }
 
@@ -106,7 +104,7 @@ public final class JournalTailCache {
             oldest = oldest + 1 & ring.length - 1;
             count--;
             retainedLength -= buffer.capacity();
-            if (buffer.capacity() == bufferLength || buffer.capacity() <= MAX_RETIRED_LENGTH) {
+            if (spares.accepts(buffer.capacity()) || buffer.capacity() <= MAX_RETIRED_LENGTH) {
                 retired.add(buffer);
             } else if (buffer.capacity() > TransientRecordBuffers.MAX_KEPT_LENGTH) {
                 transients.add(buffer.view());
@@ -117,9 +115,7 @@ public final class JournalTailCache {
     /** Ends a batch, after which earlier reads are invalid and evicted buffers can be reused. */
     public void endBatch() {
         for (JournalWriteBuffer buffer = retired.poll(); buffer != null; buffer = retired.poll()) {
-            if (spares.size() < spareLimit && buffer.capacity() == bufferLength) {
-                spares.push(buffer);
-            }
+            spares.add(buffer);
         }
     }
 
