@@ -3,6 +3,7 @@ package io.epona.gateway;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.loop.EventLoops;
 import io.epona.protocol.transport.TlsAcceptor;
+import io.epona.protocol.transport.TlsHandlers;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.channel.ChannelHandlerContext;
 import io.epona.shaded.io.netty.handler.codec.ByteToMessageDecoder;
@@ -51,7 +52,7 @@ final class OptionalTlsDetector extends ByteToMessageDecoder {
 
     private void secure(ChannelHandlerContext context, SSLEngine engine) {
         if (!context.isRemoved()) {
-            SslHandler tls = new SslHandler(engine, task -> acceptor.execute(context.channel(), task));
+            SslHandler tls = TlsHandlers.create(engine, task -> acceptor.execute(context.channel(), task));
             // The socket has its own deadline.
             tls.setHandshakeTimeoutMillis(0);
             context.pipeline().replace(this, null, tls);

@@ -47,7 +47,7 @@ final class TlsDetector extends ByteToMessageDecoder {
 
     private void open(ChannelHandlerContext context, SSLEngine engine) {
         if (!context.isRemoved()) {
-            SslHandler tls = new SslHandler(engine, task -> acceptor.execute(context.channel(), task));
+            SslHandler tls = TlsHandlers.create(engine, task -> acceptor.execute(context.channel(), task));
             tls.setHandshakeTimeoutMillis(Protocol.HANDSHAKE_TIMEOUT_MS);
             socket.secure(tls);
             // The buffered bytes pass on to the new handler.

@@ -174,7 +174,7 @@ public final class Transports {
             @Override
             protected void initChannel(Channel channel) {
                 // Checking certificates takes long, and all connections of the process share the event loop.
-                SslHandler tls = new SslHandler(
+                SslHandler tls = TlsHandlers.create(
                         engine,
                         task -> SharedDaemonThreadFactory.newThread(task, "epona-client-tls")
                                 .start());
