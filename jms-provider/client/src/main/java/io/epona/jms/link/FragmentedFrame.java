@@ -26,7 +26,7 @@ final class FragmentedFrame implements FrameStream {
      * An array up to this length is allocated on the event loop. It is also how much may arrive early before the sender
      * is paused.
      */
-    static final int INLINE_LENGTH = 1024 * 1024;
+    static final int INLINE_LENGTH = 2 * 1024 * 1024;
 
     private final int frameLength;
     private final LargeArrayAllocator allocator;

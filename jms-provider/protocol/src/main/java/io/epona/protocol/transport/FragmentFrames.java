@@ -13,6 +13,12 @@ final class FragmentFrames {
     /** A sender's unfinished frames take at most this much, and one more frame. */
     static final int OPEN_LENGTH = 24 * 1024 * 1024;
 
+    /** The bytes of a {@code Fragment} before its content. */
+    static final int FRAGMENT_OVERHEAD = Protocol.LENGTH_PREFIX
+            + Protocol.HEADER_LENGTH
+            + FragmentEncoder.BLOCK_LENGTH
+            + FragmentEncoder.contentHeaderLength();
+
     private FragmentFrames() {}
 
     static boolean isOne(int template) {

@@ -35,6 +35,8 @@ final class FragmentReceiver {
     /** Null on a socket without a budget. */
     private final InboundFrameMemoryBudget budget;
 
+    private final SpareFrameBuffers spares;
+
     private final Map<Key, Assembly> assemblies = new LinkedHashMap<>();
 
     /** How many fragments each link has received and not acknowledged. */
@@ -95,13 +97,14 @@ final class FragmentReceiver {
             SocketWriter writer,
             FragmentSender sender,
             boolean grants,
-            InboundFrameMemoryBudget budget) {
+            SocketResourceBudgets budgets) {
         this.socket = socket;
         this.channel = channel;
         this.writer = writer;
         this.sender = sender;
         this.grants = grants;
-        this.budget = budget;
+        this.budget = budgets == null ? null : budgets.inbound();
+        this.spares = budgets == null ? new SpareFrameBuffers(channel.eventLoop(), 0) : budgets.spares();
     }
 
     /** Handles one of the {@link FragmentFrames}, which fills the buffer. */
@@ -222,7 +225,7 @@ final class FragmentReceiver {
 
     private void reassemble(Assembly assembly, DirectBuffer content, int offset, int length) {
         if (assembly.bytes == null) {
-            assembly.bytes = channel.alloc().directBuffer(assembly.length, assembly.length);
+            assembly.bytes = spares.take(assembly.length);
         }
         ByteBuf bytes = assembly.bytes;
         ByteBuffer memory = bytes.internalNioBuffer(bytes.writerIndex(), length);
@@ -240,7 +243,7 @@ final class FragmentReceiver {
         openLength -= assembly.length;
         waitingCount -= assembly.isWaiting ? 1 : 0;
         if (assembly.bytes != null) {
-            assembly.bytes.release();
+            spares.release(assembly.bytes);
         } else if (assembly.stream != null) {
             assembly.stream.close();
         }

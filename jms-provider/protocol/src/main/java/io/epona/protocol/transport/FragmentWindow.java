@@ -9,7 +9,13 @@ import java.util.concurrent.TimeUnit;
  */
 final class FragmentWindow {
     private static final int MIN_FRAGMENT_LENGTH = 1024;
-    private static final int MAX_FRAGMENT_LENGTH = 16 * 1024;
+
+    /**
+     * With its header, a fragment fills one TLS record, and a whole number of them fill a read. The receiver has to
+     * copy a fragment that spans two.
+     */
+    private static final int MAX_FRAGMENT_LENGTH = 16 * 1024 - FragmentFrames.FRAGMENT_OVERHEAD;
+
     private static final int FRAGMENTS_PER_WINDOW = 4;
 
     /** With one fragment, the link would be idle while the acknowledgement travels. */

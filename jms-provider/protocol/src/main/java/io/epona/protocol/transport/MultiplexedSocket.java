@@ -85,8 +85,7 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter
         }
         writer = new SocketWriter(channel, this);
         sender = new FragmentSender(channel, writer, isClient);
-        receiver = new FragmentReceiver(
-                this, channel, writer, sender, !isClient, budgets == null ? null : budgets.inbound());
+        receiver = new FragmentReceiver(this, channel, writer, sender, !isClient, budgets);
         backlog = new SocketWriteBacklog(this, channel, writer.queue(), sender);
         PromptHeartbeats heartbeats = new PromptHeartbeats(channel, writer, this::sendHeartbeat);
         liveness = new SocketLiveness(channel, writer.queue(), backlog, heartbeats, isClient);

@@ -42,11 +42,11 @@ public final class OutboundFrameMemoryBudget {
         void evict(String reason);
     }
 
-    OutboundFrameMemoryBudget(EventLoop loop, long limit, long stallTimeoutMs) {
+    OutboundFrameMemoryBudget(EventLoop loop, long limit, long stallTimeoutMs, SpareFrameBuffers spares) {
         this.loop = loop;
         this.limit = limit;
         this.stallTimeoutNs = TimeUnit.MILLISECONDS.toNanos(stallTimeoutMs);
-        this.messages = new SharedMessageBuffers(loop, limit / 4 * 3);
+        this.messages = new SharedMessageBuffers(loop, limit / 4 * 3, spares);
     }
 
     void add(Backlog backlog) {

@@ -14,13 +14,15 @@ import org.agrona.DirectBuffer;
 public final class SharedMessageBuffers {
     private final EventLoop loop;
     private final LargeFrameQuota quota;
+    private final SpareFrameBuffers spares;
     private final Map<Key, Copy> copies = new HashMap<>();
 
     /** The length tells a message from its variants, such as the decompressed one. */
     private record Key(long number, int length) {}
 
-    SharedMessageBuffers(EventLoop loop, long limit) {
+    SharedMessageBuffers(EventLoop loop, long limit, SpareFrameBuffers spares) {
         this.loop = loop;
+        this.spares = spares;
         this.quota = new LargeFrameQuota(limit);
     }
 
@@ -43,7 +45,7 @@ public final class SharedMessageBuffers {
         Key key = new Key(number, length);
         Copy copy = copies.get(key);
         if (copy == null || copy.checksum != checksum) {
-            ByteBuf bytes = PooledByteBufAllocator.DEFAULT.directBuffer(length, length);
+            ByteBuf bytes = spares.take(length);
             ByteBuffer memory = bytes.internalNioBuffer(0, length);
             message.getBytes(offset, memory, memory.position(), length);
             copy = new Copy(key, checksum, bytes.writerIndex(length));
@@ -59,7 +61,7 @@ public final class SharedMessageBuffers {
         if (--copy.frameCount == 0) {
             copies.remove(copy.key, copy);
             quota.release(copy, copy.key.length());
-            copy.bytes.release();
+            spares.release(copy.bytes);
         }
     }
 

@@ -14,17 +14,20 @@ public final class SocketResourceBudgets {
     public static final long STALL_TIMEOUT_MS = 5_000;
 
     private final FileDescriptorBudget descriptors;
+    private final SpareFrameBuffers spares;
     private final InboundFrameMemoryBudget inbound;
     private final OutboundFrameMemoryBudget outbound;
 
     /**
      * @param socketLimit how many sockets may be open
-     * @param bufferLimit bytes for partly received frames, and as many again for unsent ones
+     * @param bufferLimit bytes for partly received frames, as many again for unsent ones, and a quarter as many for
+     *     spare buffers
      */
     public SocketResourceBudgets(EventLoop loop, int socketLimit, long bufferLimit, long stallTimeoutMs) {
         descriptors = new FileDescriptorBudget(socketLimit);
+        spares = new SpareFrameBuffers(loop, bufferLimit / 4);
         inbound = new InboundFrameMemoryBudget(loop, bufferLimit, stallTimeoutMs);
-        outbound = new OutboundFrameMemoryBudget(loop, bufferLimit, stallTimeoutMs);
+        outbound = new OutboundFrameMemoryBudget(loop, bufferLimit, stallTimeoutMs, spares);
     }
 
     /** Bytes of direct memory that this JVM may allocate. Any thread. */
@@ -34,6 +37,10 @@ public final class SocketResourceBudgets {
 
     FileDescriptorBudget descriptors() {
         return descriptors;
+    }
+
+    SpareFrameBuffers spares() {
+        return spares;
     }
 
     InboundFrameMemoryBudget inbound() {
