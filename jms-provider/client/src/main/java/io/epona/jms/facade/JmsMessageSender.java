@@ -15,6 +15,7 @@ import io.epona.jms.migration.ForeignSyntaxCheck;
 import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.jms.shard.ShardedSession;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.MessageBatch;
 import io.epona.protocol.message.DuplicateIdProperties;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.JMSException;
@@ -168,7 +169,7 @@ final class JmsMessageSender {
     private EncodedMessageSlice encode(EponaMessage message, boolean omitsSender) throws JMSException {
         Encoding encoding = spare == null ? null : spare.get();
         if (encoding == null) {
-            encoding = new Encoding(new JmsMessageEncoder(), NioBuffer.growable(INITIAL_LENGTH));
+            encoding = new Encoding(new JmsMessageEncoder(MessageBatch.MAX_LENGTH), NioBuffer.growable(INITIAL_LENGTH));
             spare = new WeakReference<>(encoding);
         }
         NioBuffer buffer = encoding.buffer();
@@ -178,6 +179,10 @@ final class JmsMessageSender {
         if (buffer.capacity() > KEPT_LENGTH) {
             spare = null;
         }
-        return new EncodedMessageSlice(buffer.byteArray(), buffer.wrapAdjustment(), length);
+        return new EncodedMessageSlice(
+                buffer.byteArray(),
+                buffer.wrapAdjustment(),
+                length,
+                encoding.encoder().takeSharedBody());
     }
 }

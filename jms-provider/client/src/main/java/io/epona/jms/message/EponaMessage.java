@@ -527,7 +527,10 @@ public sealed class EponaMessage implements Message
         return 0;
     }
 
-    /** Writes the body, if there is one. It may have a length of 0. */
+    /**
+     * Writes the body, if there is one. It may have a length of 0. A send may keep the bytes that are passed to {@link
+     * MessageWriter#put} instead of a copy, so they must never change.
+     */
     void encodeBody(MessageWriter out) {}
 
     /** Takes the encoded body of a received message, null if it has none. */

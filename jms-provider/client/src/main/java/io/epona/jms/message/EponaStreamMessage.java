@@ -1,12 +1,14 @@
 package io.epona.jms.message;
 
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.protocol.message.EncodedMessage.MessagePart;
 import io.epona.protocol.message.MessageWriter;
+import io.epona.protocol.message.StreamValues;
+import io.epona.protocol.message.UnencodableMessageException;
+import io.epona.protocol.message.ValueReader;
 import io.epona.protocol.wire.BodyKind;
 import jakarta.jms.JMSException;
 import jakarta.jms.StreamMessage;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * A message whose body is a sequence of values: write-only until {@link #reset}, then read-only until {@link
@@ -15,17 +17,27 @@ import java.util.List;
  * <p>A read that throws does not advance the position, so the value can be read as another type.
  */
 public final class EponaStreamMessage extends EponaMessage implements StreamMessage {
-    private static final int NO_PIECE = -1;
+    /** The body of a received message; otherwise empty. */
+    private ByteArraySlice received = ByteArraySlice.EMPTY;
 
-    /** The received body until it is decoded; otherwise null. */
-    private ByteArraySlice encoded;
+    /** Null until a value is written. */
+    private StreamValues written;
 
-    private List<Object> values = new ArrayList<>();
     private boolean isReadable;
+
+    /** Null until a value is read. It is at the value that is read next, or at the one before. */
+    private ValueReader reader;
+
+    /** The index of the value that is read next. */
     private int position;
 
-    /** How many bytes of the current byte array value have been read; negative if none. */
-    private int pieceOffset = NO_PIECE;
+    /** The index of the value that the reader is at. */
+    private int readerPosition;
+
+    /** The byte array value that is being read in pieces; otherwise null. */
+    private byte[] partlyRead;
+
+    private int pieceOffset;
 
     public EponaStreamMessage() {}
 
@@ -94,22 +106,25 @@ public final class EponaStreamMessage extends EponaMessage implements StreamMess
 
     @Override
     public Object readObject() throws JMSException {
-        Object value = JmsTypeConversion.defensiveCopy(next());
+        Object value = next();
         position++;
         return value;
     }
 
     @Override
     public int readBytes(byte[] target) throws JMSException {
-        byte[] source = JmsTypeConversion.toBytes(pieceOffset == NO_PIECE ? next() : values.get(position));
-        if (source == null || pieceOffset == source.length) {
+        boolean isFirstPiece = partlyRead == null;
+        if (isFirstPiece) {
+            partlyRead = JmsTypeConversion.toBytes(next());
+            pieceOffset = 0;
+        }
+        if (partlyRead == null || !isFirstPiece && pieceOffset == partlyRead.length) {
             endPieces();
             return -1;
         }
-        int from = Math.max(0, pieceOffset);
-        int length = Math.min(target.length, source.length - from);
-        System.arraycopy(source, from, target, 0, length);
-        pieceOffset = from + length;
+        int length = Math.min(target.length, partlyRead.length - pieceOffset);
+        System.arraycopy(partlyRead, pieceOffset, target, 0, length);
+        pieceOffset += length;
         if (length < target.length) {
             endPieces();
         }
@@ -117,35 +132,32 @@ public final class EponaStreamMessage extends EponaMessage implements StreamMess
     }
 
     private void endPieces() {
-        pieceOffset = NO_PIECE;
+        partlyRead = null;
         position++;
     }
 
+    /** Decodes the value at the position. The message keeps no reference to it. */
     private Object next() throws JMSException {
         requireReadable();
-        if (pieceOffset != NO_PIECE) {
+        if (partlyRead != null) {
             throw MessageExceptionFactory.invalid(
                     "previous byte array has not been read to its end: offset=" + pieceOffset);
-        } else if (position >= decoded().size()) {
-            throw MessageExceptionFactory.endOfBody(position, values.size());
         }
-        return values.get(position);
+        if (reader == null) {
+            reader = written == null ? ReceivedValues.checkedReader(received) : written.reader();
+            readerPosition = -1;
+        }
+        if (readerPosition < position && !reader.next()) {
+            throw MessageExceptionFactory.endOfBody(position, position);
+        }
+        readerPosition = position;
+        return reader.value();
     }
 
     private void requireReadable() throws JMSException {
         if (!isReadable) {
             throw MessageExceptionFactory.notReadable();
         }
-    }
-
-    private List<Object> decoded() throws JMSException {
-        if (encoded != null) {
-            List<Object> unnamed = new ArrayList<>();
-            ReceivedValues.forEach(encoded, each -> unnamed.add(each.value()));
-            values = unnamed;
-            encoded = null;
-        }
-        return values;
     }
 
     @Override
@@ -195,7 +207,7 @@ public final class EponaStreamMessage extends EponaMessage implements StreamMess
 
     @Override
     public void writeBytes(byte[] value) throws JMSException {
-        write(JmsTypeConversion.defensiveCopy(value));
+        write(value);
     }
 
     @Override
@@ -212,14 +224,22 @@ public final class EponaStreamMessage extends EponaMessage implements StreamMess
         if (isReadable) {
             throw MessageExceptionFactory.notWriteable("body");
         }
-        values.add(value);
+        if (written == null) {
+            written = new StreamValues();
+        }
+        try {
+            written.add(value);
+        } catch (UnencodableMessageException e) {
+            throw JmsExceptionFactory.of(e.code(), e.getMessage());
+        }
     }
 
     @Override
     public void reset() {
         isReadable = true;
+        reader = null;
         position = 0;
-        pieceOffset = NO_PIECE;
+        partlyRead = null;
     }
 
     /** @throws jakarta.jms.MessageFormatException always: a stream has no type */
@@ -241,25 +261,23 @@ public final class EponaStreamMessage extends EponaMessage implements StreamMess
 
     @Override
     void encodeBody(MessageWriter out) {
-        if (encoded != null) {
-            encoded.writeTo(out, MessagePart.BODY);
+        if (!received.isEmpty()) {
+            received.writeTo(out, MessagePart.BODY);
         } else {
-            out.beginValues(MessagePart.BODY, values.size());
-            values.forEach(value -> out.putValue(ByteArraySlice.EMPTY.array(), value));
-            out.endValues();
+            (written == null ? new StreamValues() : written).writeTo(out);
         }
     }
 
     @Override
     void receiveBody(ByteArraySlice body) {
-        encoded = body == null || body.isEmpty() ? null : body;
+        received = body == null ? ByteArraySlice.EMPTY : body;
         reset();
     }
 
     @Override
     void dropBody() {
-        encoded = null;
-        values.clear();
+        received = ByteArraySlice.EMPTY;
+        written = null;
         reset();
         isReadable = false;
     }

@@ -11,6 +11,7 @@ import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
+import java.nio.ByteBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
@@ -22,9 +23,27 @@ public final class JmsMessageEncoder {
     private static final int TYPE = 1;
     private static final int REPLY_TO = 2;
 
-    private final MessageWriter out = new MessageWriter();
+    private final MessageWriter out;
     private final RecentTexts headers = new RecentTexts(REPLY_TO + 1);
     private final RecentTexts propertyNames = new RecentTexts(MessageProperties.RECENT_NAMES);
+
+    /** An encoder that copies each message into the buffer in full. */
+    public JmsMessageEncoder() {
+        this(MessageWriter.NO_LIMIT);
+    }
+
+    /** An encoder that leaves a longer body to {@link #takeSharedBody}, if the message has it as encoded bytes. */
+    public JmsMessageEncoder(int maxCopiedBodyLength) {
+        out = new MessageWriter(maxCopiedBodyLength);
+    }
+
+    /**
+     * Returns the end of the last message that is not in the buffer, or null. These bytes stay as they are, whatever
+     * happens to the message.
+     */
+    public ByteBuffer takeSharedBody() {
+        return out.takeSharedBody();
+    }
 
     /** Encodes a message within the default limit. */
     public int encode(EponaMessage message, MutableDirectBuffer buffer, int offset) throws JMSException {

@@ -17,10 +17,8 @@ final class ReceivedValues {
      * @throws JMSException if the values are malformed
      */
     static int forEach(ByteArraySlice encoded, Consumer<ValueReader> action) throws JMSException {
-        NioBuffer buffer = new NioBuffer();
-        buffer.wrap(encoded.array());
         try {
-            ValueReader reader = new ValueReader().wrap(buffer, encoded.offset(), encoded.length());
+            ValueReader reader = reader(encoded);
             while (reader.next()) {
                 action.accept(reader);
             }
@@ -29,5 +27,21 @@ final class ReceivedValues {
             throw MessageExceptionFactory.malformed(
                     "values of a message are malformed: length=" + encoded.length() + " reason=" + e.getMessage(), e);
         }
+    }
+
+    /**
+     * Checks all values without decoding them, and returns a reader before the first.
+     *
+     * @throws JMSException if the values are malformed
+     */
+    static ValueReader checkedReader(ByteArraySlice encoded) throws JMSException {
+        forEach(encoded, ValueReader::requireKnownKind);
+        return reader(encoded);
+    }
+
+    private static ValueReader reader(ByteArraySlice encoded) {
+        NioBuffer buffer = new NioBuffer();
+        buffer.wrap(encoded.array());
+        return new ValueReader().wrap(buffer, encoded.offset(), encoded.length());
     }
 }

@@ -3,6 +3,7 @@ package io.epona.jms.send;
 import io.epona.jms.session.EncodedMessageSlice;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 
 /**
@@ -33,10 +34,10 @@ public final class ResendBufferArena {
         }
     }
 
-    /** A copy of a message, valid until it is released. */
-    public record MessageCopy(Chunk chunk, int offset, int length) {
+    /** A copy of a message, valid until it is released. A {@link EncodedMessageSlice#sharedBody} needs no copy. */
+    public record MessageCopy(Chunk chunk, int offset, int length, ByteBuffer sharedBody) {
         public EncodedMessageSlice bytes() {
-            return new EncodedMessageSlice(chunk.bytes, offset, length);
+            return new EncodedMessageSlice(chunk.bytes, offset, length, sharedBody);
         }
     }
 
@@ -52,13 +53,13 @@ public final class ResendBufferArena {
     private boolean hasFilledChunk;
 
     public MessageCopy copyOf(EncodedMessageSlice source) {
-        int length = source.length();
+        int length = source.headLength();
         Chunk chunk = length > MAX_CHUNK_LENGTH ? new Chunk(length) : withRoomFor(length);
         int offset = chunk.end;
         System.arraycopy(source.array(), source.offset(), chunk.bytes, offset, length);
         chunk.end += length;
         chunk.pieceCount++;
-        return new MessageCopy(chunk, offset, length);
+        return new MessageCopy(chunk, offset, source.length(), source.sharedBody());
     }
 
     private Chunk withRoomFor(int length) {

@@ -1,7 +1,6 @@
 package io.epona.jms.session;
 
 import io.epona.protocol.MessageBatch;
-import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.loop.EventLoops;
@@ -96,6 +95,7 @@ public final class FrameWriter {
         try {
             link = newLink;
             sends.discard();
+            sends.setSharingBodies(newLink.hasFragments());
             acceptsCompression = isCompressionAccepted;
             messageLimit = newMessageLimit;
             exemptsTrails = protocolVersion >= Protocol.DUPLICATE_TRAIL_VERSION;
@@ -319,7 +319,7 @@ public final class FrameWriter {
     /** @param onSent unless null, runs on the event loop once the frame has left, if the link lasts until then */
     public int send(int session, SendBatch batch, boolean isAwaited, SessionLock held, Runnable onSent) {
         EncodedMessageSlice message = batch.first();
-        int checksum = MessageChecksum.of(message.array(), message.offset(), message.length());
+        int checksum = message.checksum();
         lock.lock();
         try {
             if (link == null) {
@@ -328,7 +328,7 @@ public final class FrameWriter {
             sends.close(filling);
             EncodedMessageSlice written = fitToLink(message);
             if (written != message) {
-                checksum = MessageChecksum.of(written.array(), written.offset(), written.length());
+                checksum = written.checksum();
             }
             int frameLength = SendFrameEncoder.OVERHEAD + written.length();
             long gatherRoom = GATHERED_LENGTH - filling.length() - frameLength;

@@ -1,10 +1,13 @@
 package io.epona.jms.session;
 
-import io.epona.protocol.Protocol;
+import io.epona.buffer.NioBuffer;
+import io.epona.protocol.loop.FrameBufferPool;
 import io.epona.protocol.transport.OutgoingFrameBuffer;
 import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.protocol.wire.SendBatchEncoder;
 import io.epona.protocol.wire.SendEncoder;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import org.agrona.MutableDirectBuffer;
 
 /**
@@ -26,6 +29,13 @@ final class SendFrameEncoder {
     private int openChecksum;
     /** Where its messages end; negative while it may still grow. */
     private int openEnd;
+
+    private boolean isSharingBodies;
+
+    /** Whether a frame too long for a pooled buffer refers to its body. Within the JVM, it must be in one piece. */
+    void setSharingBodies(boolean isSharing) {
+        isSharingBodies = isSharing;
+    }
 
     /**
      * Holds an open batch until {@link #close}.
@@ -80,17 +90,40 @@ final class SendFrameEncoder {
             EncodedMessageSlice first,
             int checksum,
             int appendedLength) {
-        MutableDirectBuffer out = to.begin(OVERHEAD + first.length() + appendedLength);
-        send.wrapAndApplyHeader(out, to.offset(), header)
+        int frameLength = OVERHEAD + first.length() + appendedLength;
+        ByteBuffer body = first.sharedBody();
+        if (body != null && isSharingBodies && frameLength > FrameBufferPool.MAX_LENGTH) {
+            NioBuffer head = NioBuffer.allocate(OVERHEAD + first.headLength());
+            encodeHead(head, 0, session, batch, first, checksum);
+            to.addShared(head, body);
+            return;
+        }
+        MutableDirectBuffer out = to.begin(frameLength);
+        int headEnd = encodeHead(out, to.offset(), session, batch, first, checksum);
+        if (body != null) {
+            out.putBytes(headEnd, body, 0, body.remaining());
+        } else if (appendedLength > 0) {
+            header.templateId(SendBatchEncoder.TEMPLATE_ID);
+            out.putBytes(headEnd, first.array(), first.offset() + first.length(), appendedLength);
+        }
+        to.end(frameLength);
+    }
+
+    /** Encodes a frame up to the end of its first message's head, and returns that offset. */
+    private int encodeHead(
+            MutableDirectBuffer out,
+            int offset,
+            int session,
+            SendBatch batch,
+            EncodedMessageSlice first,
+            int checksum) {
+        send.wrapAndApplyHeader(out, offset, header)
                 .session(session)
                 .transacted((short) (batch.isTransacted() ? 1 : 0))
                 .sequence(batch.firstSequence())
                 .checksum(checksum)
-                .putMessage(first.array(), first.offset(), first.length());
-        if (appendedLength > 0) {
-            header.templateId(SendBatchEncoder.TEMPLATE_ID);
-            out.putBytes(send.limit(), first.array(), first.offset() + first.length(), appendedLength);
-        }
-        to.end(Protocol.HEADER_LENGTH + send.encodedLength() + appendedLength);
+                .putMessage(first.array(), first.offset(), first.headLength());
+        out.putInt(offset + OVERHEAD - SendEncoder.messageHeaderLength(), first.length(), ByteOrder.LITTLE_ENDIAN);
+        return send.limit();
     }
 }

@@ -1,7 +1,9 @@
 package io.epona.protocol.loop;
 
 import io.epona.shaded.io.netty.buffer.ByteBuf;
+import io.epona.shaded.io.netty.buffer.CompositeByteBuf;
 import io.epona.shaded.io.netty.buffer.PooledByteBufAllocator;
+import io.epona.shaded.io.netty.buffer.Unpooled;
 import io.epona.shaded.io.netty.buffer.UnpooledByteBufAllocator;
 import io.epona.shaded.io.netty.buffer.UnpooledDirectByteBuf;
 import io.epona.shaded.io.netty.buffer.UnpooledHeapByteBuf;
@@ -108,6 +110,16 @@ public final class FrameBufferPool {
         }
         ByteBuf direct = isReserved ? tryAllocateDirect(capacity, size != null) : null;
         return charge(direct == null ? new HeapChunk(capacity) : direct);
+    }
+
+    /**
+     * Returns a buffer that consists of one from {@link #take}, of which it takes ownership, and of bytes that it does
+     * not copy. They count as used until it is released.
+     */
+    public ByteBuf append(ByteBuf head, ByteBuffer rest) {
+        ByteBuf chunk = new SharingChunk(head, rest);
+        account(rest.remaining(), 0, null);
+        return chunk;
     }
 
     /** Null for a large buffer. */
@@ -218,6 +230,33 @@ public final class FrameBufferPool {
                 owner.release();
                 account(-maxCapacity(), maxCapacity(), null);
             }
+            if (onRelease != null) {
+                onRelease.run();
+            }
+        }
+    }
+
+    private final class SharingChunk extends CompositeByteBuf implements Chunk {
+        private final int sharedLength;
+        private Runnable onRelease;
+
+        SharingChunk(ByteBuf head, ByteBuffer rest) {
+            super(UnpooledByteBufAllocator.DEFAULT, false, 2);
+            sharedLength = rest.remaining();
+            int start = head.readerIndex();
+            addComponents(true, head.readerIndex(0), Unpooled.wrappedBuffer(rest));
+            readerIndex(start);
+        }
+
+        @Override
+        public void onRelease(Runnable task) {
+            onRelease = task;
+        }
+
+        @Override
+        protected void deallocate() {
+            super.deallocate();
+            account(-sharedLength, 0, null);
             if (onRelease != null) {
                 onRelease.run();
             }

@@ -3,6 +3,7 @@ package io.epona.protocol.message;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.text.Utf8;
+import io.epona.protocol.wire.ValueKind;
 import io.epona.protocol.wire.ValuesEncoder;
 import io.epona.protocol.wire.ValuesEncoder.EntriesEncoder;
 import java.nio.ByteOrder;
@@ -139,9 +140,21 @@ final class FieldWriter {
         buffer.putShort(group + Short.BYTES, (short) count, ByteOrder.LITTLE_ENDIAN);
     }
 
+    void putValue(byte[] name, Object value) {
+        ValueKind kind = TypedValueCodec.requireKindOf(value);
+        byte[] content = switch (kind) {
+            case TEXT -> encode((String) value);
+            case BYTES -> (byte[]) value;
+            default -> NOTHING;
+        };
+        putValue(kind.value(), TypedValueCodec.bitsOf(kind, value), name, content);
+    }
+
     void putValue(short kind, long bits, byte[] name, byte[] content) {
         int nameAt = claimValue(kind, bits, name.length, content.length);
-        buffer.putBytes(nameAt, name);
+        if (name.length > 0) {
+            buffer.putBytes(nameAt, name);
+        }
         if (content.length > 0) {
             buffer.putBytes(position - content.length, content);
         }

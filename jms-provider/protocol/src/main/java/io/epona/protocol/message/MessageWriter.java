@@ -7,7 +7,6 @@ import io.epona.protocol.message.EncodedMessage.MessagePart;
 import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.MessageEncoder;
 import io.epona.protocol.wire.MessageFlagsEncoder;
-import io.epona.protocol.wire.ValueKind;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.agrona.MutableDirectBuffer;
@@ -35,6 +34,24 @@ public final class MessageWriter {
 
     /** The offset of the first value of the part that {@link #beginValues} has begun. */
     private int valuesAt;
+
+    private final int maxCopiedBodyLength;
+
+    /** Null unless the body has been left in its array. */
+    private ByteBuffer sharedBody;
+
+    /** A writer that copies each message into its buffer in full. */
+    public MessageWriter() {
+        this(NO_LIMIT);
+    }
+
+    /**
+     * A writer that leaves a longer body in its array, if it gets one. Its buffer then has only the head of the
+     * message, and {@link #takeSharedBody} has the rest.
+     */
+    public MessageWriter(int maxCopiedBodyLength) {
+        this.maxCopiedBodyLength = maxCopiedBodyLength;
+    }
 
     /**
      * Begins a message.
@@ -64,6 +81,7 @@ public final class MessageWriter {
         block.wrap(buffer, offset + Protocol.HEADER_LENGTH);
         flags = 0;
         nextPart = 0;
+        sharedBody = null;
     }
 
     public MessageWriter persistent(boolean isPersistent) {
@@ -161,8 +179,24 @@ public final class MessageWriter {
     }
 
     public MessageWriter put(MessagePart part, byte[] array, int offset, int length) {
-        out.buffer().putBytes(claim(part, length), array, offset, length);
+        return fill(claim(part, length), array, offset, length);
+    }
+
+    /** Provides the claimed content with which the current part ends. */
+    private MessageWriter fill(int at, byte[] array, int offset, int length) {
+        if (length > maxCopiedBodyLength && nextPart == PART_COUNT) {
+            sharedBody = ByteBuffer.wrap(array, offset, length).slice();
+        } else {
+            out.buffer().putBytes(at, array, offset, length);
+        }
         return this;
+    }
+
+    /** Returns and forgets the body that was not copied; null if the buffer has the whole message. */
+    public ByteBuffer takeSharedBody() {
+        ByteBuffer body = sharedBody;
+        sharedBody = null;
+        return body;
     }
 
     /** Marks a part as present, and returns the offset of its content. */
@@ -199,19 +233,18 @@ public final class MessageWriter {
      * @param value of a class that {@link TypedValueCodec} supports
      */
     public MessageWriter putValue(byte[] name, Object value) {
-        ValueKind kind = TypedValueCodec.requireKindOf(value);
-        byte[] content = switch (kind) {
-            case TEXT -> out.encode((String) value);
-            case BYTES -> (byte[]) value;
-            default -> FieldWriter.NOTHING;
-        };
-        out.putValue(kind.value(), TypedValueCodec.bitsOf(kind, value), name, content);
+        out.putValue(name, value);
         return this;
     }
 
     public MessageWriter putValue(TypedValue value) {
         value.writeTo(out);
         return this;
+    }
+
+    /** Writes all values of the part at once. */
+    MessageWriter putEncodedValues(byte[] entries, int length) {
+        return fill(out.claim(length), entries, 0, length);
     }
 
     /** Copies a reader's current value. */

@@ -38,6 +38,15 @@ public final class ValueReader {
         return this;
     }
 
+    /** Moves before the first of the entries with which a buffer begins, without a header. */
+    ValueReader wrapEntries(DirectBuffer newBuffer, int length, int count) {
+        wrap(newBuffer, 0, 0);
+        end = length;
+        blockLength = EntriesDecoder.sbeBlockLength();
+        remaining = count;
+        return this;
+    }
+
     private void readHeader() {
         long header = buffer.getLong(skip(Protocol.HEADER_LENGTH), ByteOrder.LITTLE_ENDIAN);
         if (!SbeHeader.isOf(header, ValuesDecoder.TEMPLATE_ID, ValuesDecoder.BLOCK_LENGTH)) {
@@ -103,6 +112,13 @@ public final class ValueReader {
         return kind() != ValueKind.NULL_VAL && nameLength <= Protocol.MAX_TEXT_LENGTH;
     }
 
+    /** @throws MalformedMessageException if this version does not know the kind of the current value */
+    public void requireKnownKind() {
+        if (rawKind() > ValueKind.BYTES.value()) {
+            throw new MalformedMessageException("unknown value kind: kind=" + rawKind());
+        }
+    }
+
     short rawKind() {
         return (short) Byte.toUnsignedInt(buffer.getByte(block + EntriesDecoder.kindEncodingOffset()));
     }
@@ -143,11 +159,11 @@ public final class ValueReader {
      * @throws MalformedMessageException if its kind is unknown
      */
     public Object value() {
+        requireKnownKind();
         ValueKind kind = kind();
         return switch (kind) {
             case TEXT -> text(contentOffset(), contentLength);
             case BYTES -> FieldReader.copy(buffer, contentOffset(), contentLength);
-            case NULL_VAL -> throw new MalformedMessageException("unknown value kind: kind=" + rawKind());
             default -> TypedValueCodec.valueOf(kind, bits());
         };
     }

@@ -30,6 +30,9 @@ public final class OutgoingFrameBuffer {
     private final IntFunction<ByteBuf> allocator;
 
     /** Null for none. */
+    private final FrameBufferPool pool;
+
+    /** Null for none. */
     private final OutboundFrameMemoryBudget budget;
 
     private final ArrayDeque<ByteBuf> full = new ArrayDeque<>();
@@ -45,27 +48,29 @@ public final class OutgoingFrameBuffer {
 
     /** For an event loop. */
     public OutgoingFrameBuffer() {
-        this(OutgoingFrameBuffer::allocatePooled, null);
+        this(OutgoingFrameBuffer::allocatePooled, null, null);
     }
 
     /** @param pool for a buffer that any thread may fill */
     public OutgoingFrameBuffer(FrameBufferPool pool) {
-        this(pool::take, null);
+        this(pool::take, pool, null);
     }
 
-    private OutgoingFrameBuffer(IntFunction<ByteBuf> allocator, OutboundFrameMemoryBudget budget) {
+    private OutgoingFrameBuffer(
+            IntFunction<ByteBuf> allocator, FrameBufferPool pool, OutboundFrameMemoryBudget budget) {
         this.allocator = allocator;
+        this.pool = pool;
         this.budget = budget;
     }
 
     /** For an event loop; charges all that it allocates to a budget. */
     public static OutgoingFrameBuffer charging(OutboundFrameMemoryBudget budget) {
-        return new OutgoingFrameBuffer(OutgoingFrameBuffer::allocatePooled, budget);
+        return new OutgoingFrameBuffer(OutgoingFrameBuffer::allocatePooled, null, budget);
     }
 
     /** For an occasional short frame, which then needs no direct memory. */
     public static OutgoingFrameBuffer onHeap() {
-        return new OutgoingFrameBuffer(Unpooled::buffer, null);
+        return new OutgoingFrameBuffer(Unpooled::buffer, null, null);
     }
 
     private ByteBuf allocate(int chunkLength) {
@@ -147,6 +152,15 @@ public final class OutgoingFrameBuffer {
      */
     public void addShared(DirectBuffer head, long number, int checksum, DirectBuffer message, int offset, int size) {
         addLarge(budget.messages().append(startLarge(head, size), number, checksum, message, offset, size));
+    }
+
+    /**
+     * Adds a frame that ends with bytes which never change, without copying them. Needs a pool.
+     *
+     * @param head the frame up to those bytes
+     */
+    public void addShared(DirectBuffer head, ByteBuffer rest) {
+        addLarge(pool.append(startLarge(head, rest.remaining()), rest));
     }
 
     /**

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.shaded.io.netty.buffer.ByteBuf;
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class FrameBufferPoolTest {
@@ -25,6 +27,22 @@ class FrameBufferPoolTest {
         all.release();
         assertTrue(other.take(1).isDirect());
         assertFalse(pool.isOverBudget());
+    }
+
+    @Test
+    void shouldCountSharedBytesUntilTheirFrameIsReleased() {
+        AtomicBoolean isReleased = new AtomicBoolean();
+        ByteBuf frame = pool.append(pool.take(1).writeByte(0), ByteBuffer.allocate(LIMIT));
+        ((FrameBufferPool.Chunk) frame).onRelease(() -> isReleased.set(true));
+        ByteBuf fragment = frame.readRetainedSlice(100);
+
+        frame.release();
+        assertTrue(pool.isOverBudget());
+        assertFalse(isReleased.get());
+
+        fragment.release();
+        assertFalse(pool.isOverBudget());
+        assertTrue(isReleased.get());
     }
 
     @Test
