@@ -16,6 +16,7 @@ import jakarta.jms.JMSProducer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SmallHeapToolsSystemTest {
     private static final int COUNT = Integer.getInteger("epona.toolsBacklog", Soak.IS_ON ? 10_000_000 : 600_000);
     /** In MiB. An entry that is not paged takes 24 bytes or more. */
-    private static final int HEAP = 12 + COUNT / 500_000;
+    private static final int HEAP = 10 + COUNT / 500_000;
 
     private static final int SMALL_TRANSACTION = 1_000;
     private static final int LARGE_TRANSACTION = 100_000;
@@ -57,7 +58,7 @@ class SmallHeapToolsSystemTest {
         temporary = directory.resolve("tmp");
         disk = SmallDisk.mount(temporary, TEMPORARY_SIZE);
         try (CliProcess broker = CliProcess.startWithHeap(
-                HEAP + 24 + "m", "io.epona.server.cli.EponaCli", "run", "--data", data.toString(), "--port", "0")) {
+                HEAP + 26 + "m", "io.epona.server.cli.EponaCli", "run", "--data", data.toString(), "--port", "0")) {
             String uri = broker.awaitReady();
             try (EponaAdmin admin = EponaAdmin.connect(uri);
                     JMSContext context = new EponaConnectionFactory(uri).createContext(JMSContext.SESSION_TRANSACTED)) {
@@ -158,9 +159,21 @@ class SmallHeapToolsSystemTest {
         }
     }
 
+    /** Its manifest names the product's other jars. */
+    private static Path serverJar() throws IOException {
+        try (DirectoryStream<Path> jars =
+                Files.newDirectoryStream(Path.of("../../jms-provider/server/target"), "epona-server-*[0-9T].jar")) {
+            return jars.iterator().next().toRealPath();
+        }
+    }
+
     private static void assertResult(int exitCode, String text, Object... arguments) throws Exception {
         List<String> options = List.of(
+                // The directories of the tests' hundred jars would fill a third of the heap.
+                "-cp",
+                serverJar().toString(),
                 "-Xmx" + HEAP + "m",
+                "-XX:MaxDirectMemorySize=" + (HEAP + 2) + "m",
                 "-XX:+UseSerialGC",
                 // The default keeps a third for young objects, and an import's live data nearly fills the rest.
                 "-XX:NewRatio=6",
