@@ -50,6 +50,12 @@ public final class AdminRequestSender {
         AT_MOST_ONCE
     }
 
+    /** The response to a request that was sent. */
+    interface PendingResponse<R> {
+        /** Blocks until it has arrived. Single use. */
+        R await() throws JMSException;
+    }
+
     private final SessionLock lock;
     private final RequestsAwaitingResponse requests;
     private final SessionTransport transport;
@@ -228,7 +234,16 @@ public final class AdminRequestSender {
         }
     }
 
+    /** Like {@link #call(AdminRequest)}, but does not block. A response is kept until it is awaited. */
+    <R> PendingResponse<R> begin(AdminRequest<R> request) throws JMSException {
+        return begin(request, Mode.REPEATED, OptionalLong.empty());
+    }
+
     private <R> R call(AdminRequest<R> request, Mode mode, OptionalLong link) throws JMSException {
+        return begin(request, mode, link).await();
+    }
+
+    private <R> PendingResponse<R> begin(AdminRequest<R> request, Mode mode, OptionalLong link) throws JMSException {
         int length = measure(request);
         AdminRequest.Encoding encoding = request.encoding();
         IntFunction<OutgoingFrame> frame = number -> new OutgoingFrame(
@@ -241,12 +256,22 @@ public final class AdminRequestSender {
                 throw refusal.toException();
             }
             if (link.isPresent() && link.getAsLong() != requests.replayCount()) {
-                return null;
+                return () -> null;
             }
             RequestsAwaitingResponse.Request sent = requests.beginAwaited(frame);
             sent.checkBeforeReplay(() -> mode == Mode.AT_MOST_ONCE && (sent.isInDoubt() || link.isPresent())
                     ? NOT_REPEATED
                     : refusalOf(request, sent.isInDoubt()));
+            return () -> await(request, mode, sent);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private <R> R await(AdminRequest<R> request, Mode mode, RequestsAwaitingResponse.Request sent)
+            throws JMSException {
+        lock.lock();
+        try {
             if (mode == Mode.OPTIONAL) {
                 requests.awaitIfReachable(sent, request.description());
             } else {

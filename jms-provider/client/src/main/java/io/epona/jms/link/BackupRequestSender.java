@@ -9,16 +9,22 @@ import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.ShardRow;
 import io.epona.protocol.wire.BranchState;
 import jakarta.jms.JMSException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Sends the requests of a backup. Any thread; each method blocks until the broker responds, through a reconnect too.
+ * Sends the requests of a backup. Each method blocks until the broker responds, through a reconnect too. Only one
+ * thread at a time may read.
  */
 public final class BackupRequestSender {
 
     private final ClientSession session;
     private final AdminRequestSender requests;
+    private final Deque<PendingRead> reads = new ArrayDeque<>();
+
+    private record PendingRead(BackupRange range, AdminRequestSender.PendingResponse<BackupChunk> response) {}
 
     /** Opens a session, which ends with the connection. */
     public BackupRequestSender(ResumableConnection connection) throws JMSException {
@@ -54,9 +60,22 @@ public final class BackupRequestSender {
         requests.call(BackupRequests.endHold(snapshot));
     }
 
-    /** @throws JMSException with code {@code EPONA-5003} if the broker no longer has the snapshot */
+    /**
+     * Returns the first chunk of a range, and requests the next ones, so that the broker and the network work while the
+     * caller stores it. If the caller does not go on with them, their responses are kept until the connection closes.
+     *
+     * @throws JMSException with code {@code EPONA-5003} if the broker no longer has the snapshot
+     */
     public BackupChunk read(BackupRange range) throws JMSException {
-        return requests.call(BackupRequests.read(range));
+        if (!reads.isEmpty() && !reads.getFirst().range().equals(range)) {
+            reads.clear();
+        }
+        BackupRange next = reads.isEmpty() ? range : reads.getLast().range().afterFirstChunk();
+        while (next != null && reads.size() < BackupRange.MAX_PENDING_CHUNKS) {
+            reads.add(new PendingRead(next, requests.begin(BackupRequests.read(next))));
+            next = next.afterFirstChunk();
+        }
+        return reads.remove().response().await();
     }
 
     /** Releases a snapshot, if the broker still has it. */

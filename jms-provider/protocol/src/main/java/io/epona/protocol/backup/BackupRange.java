@@ -14,6 +14,16 @@ public record BackupRange(long snapshot, long position, int maxLength, boolean i
     /** The most bytes that a broker sends in one response. */
     public static final int MAX_CHUNK_LENGTH = 1024 * 1024;
 
+    /** The most chunks that a client requests at a time. */
+    public static final int MAX_PENDING_CHUNKS = 4;
+
+    /** What follows the first chunk of this range's bytes; null if there is nothing, or the digest is wanted. */
+    public BackupRange afterFirstChunk() {
+        return isDigest || maxLength <= MAX_CHUNK_LENGTH
+                ? null
+                : new BackupRange(snapshot, position + MAX_CHUNK_LENGTH, maxLength - MAX_CHUNK_LENGTH, false);
+    }
+
     public static BackupRange decode(ReadBackupDecoder frame) {
         return new BackupRange(frame.snapshot(), frame.position(), frame.maxLength(), frame.digest() != 0);
     }

@@ -148,7 +148,7 @@ public final class BackupRequestHandler {
             throw rejection("range is outside the snapshot: position=" + position + " maxLength=" + range.maxLength());
         } else if (position < journal.oldestPosition()) {
             throw dropped(position);
-        } else if (pendingReadCount >= 2 * SnapshotLeases.LIMIT) {
+        } else if (pendingReadCount >= BackupRange.MAX_PENDING_CHUNKS * SnapshotLeases.LIMIT) {
             throw rejection("too many reads of backups are pending: count=" + pendingReadCount);
         }
         // The rest of a segment that has filled up since the snapshot may not be written yet.
