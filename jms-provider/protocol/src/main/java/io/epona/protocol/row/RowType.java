@@ -107,17 +107,24 @@ public final class RowType<R extends Row> {
 
     Map<String, Object> toMap(Row row) {
         Map<String, Object> map = new LinkedHashMap<>();
+        putColumns(row, map);
+        return map;
+    }
+
+    private void putColumns(Row row, Map<String, Object> map) {
         for (RowComponent component : components) {
-            Object value = withoutRows(component.valueIn(row));
-            if (component.isInline()) {
-                if (value != null) {
-                    ((Map<?, ?>) value).forEach((name, inner) -> map.put(name.toString(), inner));
-                }
-            } else if (!component.omits(value)) {
+            Object value = component.valueIn(row);
+            if (component.isInline() && value instanceof Row inner) {
+                TYPES.get(inner.getClass()).putColumns(inner, map);
+                continue;
+            }
+            value = withoutRows(value);
+            if (component.isInline() && value != null) {
+                ((Map<?, ?>) value).forEach((name, inner) -> map.put(name.toString(), inner));
+            } else if (!component.isInline() && !component.omits(value)) {
                 map.put(component.name(), value);
             }
         }
-        return map;
     }
 
     private static Object withoutRows(Object value) {

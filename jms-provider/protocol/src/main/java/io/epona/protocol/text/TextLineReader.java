@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
 
 /**
  * Reads the lines of a user's text, which is UTF-8 unless a byte order mark says UTF-16. Returns each line as soon as
@@ -36,8 +37,14 @@ public final class TextLineReader implements Closeable {
     private final InputStream input;
     private final String source;
     private final char[] buffer = new char[8192];
+    /** The buffer's content. A string has the fastest searches. */
+    private String text = "";
+
     private int position;
-    private int limit;
+    /** The first line feed from {@link #position} on, or the text's length; stale if it is less than the position. */
+    private int nextFeed;
+    /** Likewise, the first carriage return. */
+    private int nextReturn;
 
     /** Null before the first line. */
     private Reader reader;
@@ -93,7 +100,7 @@ public final class TextLineReader implements Closeable {
      * @param partLength the number of characters from which a part may end; it never ends inside a surrogate pair
      */
     public String next(int partLength) throws IOException {
-        if (isAfterReturn && fill() && buffer[position] == '\n') {
+        if (isAfterReturn && fill() && text.charAt(position) == '\n') {
             position++;
         }
         isAfterReturn = false;
@@ -102,20 +109,25 @@ public final class TextLineReader implements Closeable {
         }
         number += isInLine ? 0 : 1;
         isInLine = false;
-        StringBuilder line = new StringBuilder();
+        StringJoiner line = new StringJoiner("");
         while (!isInLine && fill()) {
             int start = position;
-            while (position < limit && buffer[position] != '\n' && buffer[position] != '\r') {
-                position++;
-            }
-            line.append(new String(buffer, start, position - start));
-            if (position < limit) {
-                isAfterReturn = buffer[position++] == '\r';
+            nextFeed = nextFeed < start ? find('\n') : nextFeed;
+            nextReturn = nextReturn < start ? find('\r') : nextReturn;
+            position = Math.min(nextFeed, nextReturn);
+            line.add(text.substring(start, position));
+            if (position < text.length()) {
+                isAfterReturn = position++ == nextReturn;
                 break;
             }
-            isInLine = line.length() >= partLength && !Character.isHighSurrogate(buffer[limit - 1]);
+            isInLine = line.length() >= partLength && !Character.isHighSurrogate(text.charAt(position - 1));
         }
         return requireText(line.toString());
+    }
+
+    private int find(char terminator) {
+        int index = text.indexOf(terminator, position);
+        return index < 0 ? text.length() : index;
     }
 
     /** Whether the next part continues the line of the last one. */
@@ -137,16 +149,18 @@ public final class TextLineReader implements Closeable {
 
     /** Blocks until a character is buffered; returns false if the input ends first. */
     private boolean fill() throws IOException {
-        if (position == limit) {
+        if (position == text.length()) {
             try {
                 reader = reader == null ? open() : reader;
-                limit = Math.max(0, reader.read(buffer));
+                text = new String(buffer, 0, Math.max(0, reader.read(buffer)));
                 position = 0;
+                nextFeed = -1;
+                nextReturn = -1;
             } catch (IOException e) {
                 throw new IOException("cannot read: " + source + " cause=" + e.getMessage());
             }
         }
-        return position < limit;
+        return position < text.length();
     }
 
     private Reader open() throws IOException {

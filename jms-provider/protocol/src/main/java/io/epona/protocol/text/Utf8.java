@@ -27,9 +27,19 @@ public final class Utf8 {
         return isWellFormed(text) ? text.getBytes(StandardCharsets.UTF_8) : encodeWithSurrogates(text);
     }
 
-    /** Whether all surrogates are paired. For a Latin-1 string the JIT compiler eliminates the loop. */
+    /** Whether all surrogates are paired. */
     public static boolean isWellFormed(String text) {
+        // The JIT compiler eliminates this loop for a Latin-1 string, but only while nothing else changes its index.
         for (int i = 0; i < text.length(); i++) {
+            if (Character.isSurrogate(text.charAt(i))) {
+                return isWellFormedFrom(text, i);
+            }
+        }
+        return true;
+    }
+
+    private static boolean isWellFormedFrom(String text, int start) {
+        for (int i = start; i < text.length(); i++) {
             if (Character.isSurrogate(text.charAt(i))) {
                 if (isUnpairedSurrogate(text, i)) {
                     return false;
@@ -99,7 +109,11 @@ public final class Utf8 {
 
     /** Decodes bytes, or returns null unless {@link #encode} would produce exactly these. */
     public static String decodeExactly(byte[] bytes) {
-        String text = decode(bytes);
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        if (text.indexOf(REPLACEMENT) < 0) {
+            return text;
+        }
+        text = decodeWithSurrogates(bytes, 0, bytes.length);
         return Arrays.equals(bytes, encode(text)) ? text : null;
     }
 

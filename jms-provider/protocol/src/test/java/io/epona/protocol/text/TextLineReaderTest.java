@@ -68,6 +68,18 @@ class TextLineReaderTest {
                 e.getMessage());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"\n", "\r", "\r\n"})
+    void shouldFindATerminatorAtEveryPlaceInItsBuffer(String terminator) throws IOException {
+        for (int length = 8180; length < 8200; length++) {
+            String first = "x".repeat(length);
+
+            assertEquals(
+                    List.of(first, "", "a", "b", "c"),
+                    read(first + terminator + terminator + "a\rb\nc" + terminator, StandardCharsets.UTF_8));
+        }
+    }
+
     @Test
     void shouldReturnALongLineInShortParts() throws IOException {
         String line = "x\uD83D\uDC0E".repeat(50_000);

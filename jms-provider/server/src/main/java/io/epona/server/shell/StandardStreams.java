@@ -1,7 +1,7 @@
 package io.epona.server.shell;
 
 import io.epona.server.text.InertLineWriter;
-import java.io.BufferedWriter;
+import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -20,6 +20,8 @@ import picocli.CommandLine.Model.CommandSpec;
  * @param terminalCheck tells whether the output is a terminal; it is called on demand, since it may load a console
  */
 public record StandardStreams(InputStream in, OutputStream out, BooleanSupplier terminalCheck) {
+    private static final int BUFFER_LENGTH = 64 * 1024;
+
     /** The top-level command, which owns the streams. */
     public interface Owner {
         StandardStreams streams();
@@ -72,7 +74,9 @@ public record StandardStreams(InputStream in, OutputStream out, BooleanSupplier 
     /** Like {@link #bufferedOut()}, for a stream with this name. Closing the writer leaves the stream open. */
     public static PrintWriter buffered(OutputStream target, String name) {
         return new InertLineWriter(
-                new BufferedWriter(new OutputStreamWriter(new UncheckedOutput(target, name), StandardCharsets.UTF_8)),
+                new OutputStreamWriter(
+                        new BufferedOutputStream(new UncheckedOutput(target, name), BUFFER_LENGTH),
+                        StandardCharsets.UTF_8),
                 false);
     }
 

@@ -15,7 +15,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * Decodes stored messages into the fields of the export format, from which the same bytes can be encoded again.
@@ -134,10 +133,12 @@ final class MessageExportDecoder {
     }
 
     private static BodyKind known(int kind) {
-        return Stream.of(BodyKind.values())
-                .filter(known -> known.value() == kind)
-                .findFirst()
-                .orElse(BodyKind.NULL_VAL);
+        for (BodyKind known : BodyKind.values()) {
+            if (known.value() == kind) {
+                return known;
+            }
+        }
+        return BodyKind.NULL_VAL;
     }
 
     private static String base64(byte[] bytes) {

@@ -32,6 +32,7 @@ public final class OfflineMessageReader implements Closeable {
     private static final int OPEN_LIMIT = 32;
     private static final int BODY = JournalRecordFormat.HEADER_LENGTH;
     private static final int CHUNK_CONTENT = BODY + BodyRecordEncoder.CONTENT_OFFSET;
+    private static final long NO_POSITION = -1;
     private static final long RUN_CACHE_LENGTH = 16 * 1024 * 1024;
 
     private final Path directory;
@@ -44,6 +45,8 @@ public final class OfflineMessageReader implements Closeable {
     private final Map<Long, Map<Long, StoredMessage>> runs = new LinkedHashMap<>(OPEN_LIMIT, 0.75f, true);
 
     private long cachedLength;
+    /** The position of the record that {@link #stored} wraps, if it is intact. A batch is read and verified once. */
+    private long storedPosition = NO_POSITION;
 
     /**
      * @param segments the journal's segments, as an inspection found them
@@ -85,7 +88,9 @@ public final class OfflineMessageReader implements Closeable {
     }
 
     private StoredMessage find(long number, long position) throws IOException {
-        if (runs.containsKey(position)) {
+        if (position == storedPosition) {
+            return stored.seek(number) ? stored.stored() : null;
+        } else if (runs.containsKey(position)) {
             return runs.get(position).get(number);
         }
         Map.Entry<Long, JournalSegment> segment = segments.floorEntry(position);
@@ -108,7 +113,11 @@ public final class OfflineMessageReader implements Closeable {
         if (type == HistoryArchivedDecoder.TEMPLATE_ID) {
             return readRun(position).get(number);
         }
-        return stored.wrap(type, buffer, BODY) && stored.seek(number) ? stored.stored() : null;
+        if (!stored.wrap(type, buffer, BODY)) {
+            return null;
+        }
+        storedPosition = position;
+        return find(number, position);
     }
 
     /** Returns an unharmed message of a damaged batch record, otherwise null. */
@@ -183,7 +192,9 @@ public final class OfflineMessageReader implements Closeable {
         return file.record(file.header().journalId(), position);
     }
 
+    /** Returns the file for a read, which overwrites the last record. */
     private RawJournalSegmentReader file(JournalSegment segment) throws IOException {
+        storedPosition = NO_POSITION;
         RawJournalSegmentReader file = open.get(segment.basePosition());
         if (file == null) {
             if (open.size() == OPEN_LIMIT) {

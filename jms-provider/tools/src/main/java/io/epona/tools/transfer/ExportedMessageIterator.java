@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -33,6 +32,13 @@ public final class ExportedMessageIterator {
 
     /** The current message in one queue, or in the history. */
     private record QueueEntry(MessageQueue queue, long position, int history, long dueMs) {}
+
+    /** The current message as some of its queues have it. */
+    private record Content(ExportedMessage message, List<QueueEntry> holders) {
+        int propertyCount() {
+            return message.isDamaged() ? 0 : message.properties().count();
+        }
+    }
 
     /**
      * @param retained the history to include
@@ -117,28 +123,38 @@ public final class ExportedMessageIterator {
     /** Like {@link #read(OfflineMessageReader)}, for some of the message's queues. */
     public List<ExportedMessage> read(OfflineMessageReader reader, Predicate<MessageQueue> isIncluded)
             throws IOException {
-        Map<Long, ExportedMessage> byPosition = new HashMap<>();
-        Map<ExportedMessage, List<QueueEntry>> byContent = new LinkedHashMap<>();
+        // A message has few distinct contents, and hashing one would read its whole body.
+        List<Content> contents = new ArrayList<>(1);
+        Map<Long, Content> byPosition = new HashMap<>();
         for (QueueEntry entry : entries) {
             if (!isIncluded.test(entry.queue())) {
                 continue;
             }
-            if (!byPosition.containsKey(entry.position())) {
-                byPosition.put(entry.position(), reader.message(number, entry.position()));
+            Content content = byPosition.get(entry.position());
+            if (content == null) {
+                ExportedMessage message = reader.message(number, entry.position());
+                if (message == null) {
+                    return null;
+                }
+                content = findOrAdd(contents, message);
+                byPosition.put(entry.position(), content);
             }
-            ExportedMessage message = byPosition.get(entry.position());
-            if (message == null) {
-                return null;
-            }
-            byContent.computeIfAbsent(message, _ -> new ArrayList<>()).add(entry);
+            content.holders().add(entry);
         }
         List<ExportedMessage> exported = new ArrayList<>();
-        byContent.entrySet().stream()
-                .sorted(Comparator.comparingInt(each -> each.getKey().isDamaged()
-                        ? 0
-                        : each.getKey().properties().count()))
-                .forEach(each -> add(each.getKey(), each.getValue(), exported));
+        contents.sort(Comparator.comparingInt(Content::propertyCount));
+        contents.forEach(content -> add(content.message(), content.holders(), exported));
         return exported;
+    }
+
+    private static Content findOrAdd(List<Content> contents, ExportedMessage message) {
+        for (Content content : contents) {
+            if (content.message().equals(message)) {
+                return content;
+            }
+        }
+        contents.add(new Content(message, new ArrayList<>()));
+        return contents.getLast();
     }
 
     private void add(ExportedMessage message, List<QueueEntry> holders, List<ExportedMessage> exported) {

@@ -29,6 +29,7 @@ public final class ImportedFields {
     /** The objects in arrays that were read, by the name of the array. */
     private final Map<String, List<ImportedFields>> nested = new HashMap<>();
 
+    /** The fields that were read, and that the object has. */
     private final Set<String> accessed = new HashSet<>();
 
     /** @param fields strings, longs, booleans, lists, and string-keyed maps of these; null counts as absent */
@@ -39,16 +40,25 @@ public final class ImportedFields {
     /** The names of the fields that were never read. */
     public Set<String> unknown() {
         Set<String> unknown = new TreeSet<>();
-        fields.keySet().forEach(name -> unknown.add(name.toString()));
-        unknown.removeAll(accessed);
+        if (accessed.size() < fields.size()) {
+            fields.keySet().forEach(name -> unknown.add(name.toString()));
+            unknown.removeAll(accessed);
+        }
         nested.forEach((array, objects) ->
                 objects.forEach(object -> object.unknown().forEach(name -> unknown.add(array + "." + name))));
         return unknown;
     }
 
     boolean has(String name) {
-        accessed.add(name);
-        return fields.get(name) != null;
+        return read(name) != null;
+    }
+
+    private Object read(String name) {
+        Object value = fields.get(name);
+        if (value != null || fields.containsKey(name)) {
+            accessed.add(name);
+        }
+        return value;
     }
 
     /** @return null if it is absent */
@@ -157,11 +167,15 @@ public final class ImportedFields {
 
     /** @return empty if it is absent */
     <T> List<T> list(String name, Class<T> type) throws InvalidImportException {
-        if (!list(name).stream().allMatch(type::isInstance)) {
-            String elements = type == Map.class ? "objects" : type == Long.class ? "whole numbers" : "texts";
-            throw wrongType(name, "an array of " + elements);
+        List<T> elements = new ArrayList<>();
+        for (Object element : list(name)) {
+            if (!type.isInstance(element)) {
+                String expected = type == Map.class ? "objects" : type == Long.class ? "whole numbers" : "texts";
+                throw wrongType(name, "an array of " + expected);
+            }
+            elements.add(type.cast(element));
         }
-        return list(name).stream().map(type::cast).toList();
+        return elements;
     }
 
     /** @return empty if it is absent */
@@ -230,8 +244,7 @@ public final class ImportedFields {
     }
 
     private <T> T get(String name, Class<T> type, String expected) throws InvalidImportException {
-        accessed.add(name);
-        Object value = fields.get(name);
+        Object value = read(name);
         if (value != null && !type.isInstance(value)) {
             throw wrongType(name, expected);
         }

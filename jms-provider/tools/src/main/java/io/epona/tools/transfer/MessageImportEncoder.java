@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Encodes messages from the fields of the export format. Not thread-safe. */
@@ -34,6 +35,9 @@ public final class MessageImportEncoder {
     private static final int MAX_STORED_LENGTH = Protocol.HIGHEST_MESSAGE_LIMIT + Protocol.MAX_MESSAGE_GROWTH;
 
     private static final Pattern UNKNOWN_KIND = Pattern.compile("[0-9]{1,3}");
+    private static final Map<String, BodyKind> KINDS = Stream.of(BodyKind.values())
+            .filter(kind -> kind != BodyKind.NULL_VAL)
+            .collect(Collectors.toUnmodifiableMap(kind -> kind.name().toLowerCase(Locale.ROOT), kind -> kind));
 
     private final Set<String> unknown = new TreeSet<>();
 
@@ -191,14 +195,13 @@ public final class MessageImportEncoder {
 
     /** A kind that this version does not know is exported as its number, and yields {@code NULL_VAL}. */
     private static BodyKind kind(String name) throws InvalidImportException {
-        if (UNKNOWN_KIND.matcher(name).matches() && Integer.parseInt(name) <= 0xFF) {
+        BodyKind known = KINDS.get(name);
+        if (known != null) {
+            return known;
+        } else if (UNKNOWN_KIND.matcher(name).matches() && Integer.parseInt(name) <= 0xFF) {
             return BodyKind.NULL_VAL;
         }
-        return Stream.of(BodyKind.values())
-                .filter(kind -> kind != BodyKind.NULL_VAL)
-                .filter(kind -> kind.name().toLowerCase(Locale.ROOT).equals(name))
-                .findFirst()
-                .orElseThrow(() -> new InvalidImportException("body kind is unknown: bodyKind=" + name));
+        throw new InvalidImportException("body kind is unknown: bodyKind=" + name);
     }
 
     /** @return null if there is none */
