@@ -2,6 +2,7 @@ package io.epona.server.message;
 
 import io.epona.logging.InertText;
 import io.epona.protocol.WaitTimeouts;
+import io.epona.protocol.text.Utf8;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.CommandFailedException;
@@ -15,7 +16,6 @@ import jakarta.jms.TextMessage;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.charset.CharsetEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.CountDownLatch;
@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
  * from any thread.
  */
 final class ReceiveAndPrintLoop {
-    private static final int BATCH_LIMIT = 100;
+    private static final int BATCH_LIMIT = 1_000;
     /** How often an idle loop checks for a stop request. */
     private static final long POLL_MS = 100;
 
@@ -42,7 +42,6 @@ final class ReceiveAndPrintLoop {
     private final long countLimit;
     private final long timeoutMs;
     private final CountDownLatch ended = new CountDownLatch(1);
-    private final CharsetEncoder utf8 = StandardCharsets.UTF_8.newEncoder();
     private volatile boolean isStopped;
     private long count;
     private int unacknowledgedCount;
@@ -129,7 +128,7 @@ final class ReceiveAndPrintLoop {
         if (!isJson) {
             String body = message instanceof TextMessage text ? text.getText() : MessageDisplayFields.body(message);
             boolean hasBody = message instanceof TextMessage ? body != null : !body.isEmpty();
-            if (hasBody && utf8.canEncode(body)) {
+            if (hasBody && Utf8.isWellFormed(body)) {
                 return body;
             }
         }
