@@ -1,9 +1,15 @@
 package io.epona.broker.users;
 
+import io.epona.broker.settings.pattern.PatternTree;
 import io.epona.broker.users.PermissionRule.DestinationPattern;
 import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -15,99 +21,130 @@ import java.util.Set;
  * it denies is allowed by no later rule anyway.
  */
 final class HiddenPermissionRules {
-    private HiddenPermissionRules() {}
+    private final PermissionRules rules;
+    // The patterns of the earlier rules. A generated file has thousands, so no rule is compared with all of them.
+    private final Map<PermissionScope, EarlierPattern> earlierByScope = new HashMap<>();
+    private final Map<PermissionScope.Kind, PatternTree<EarlierPattern>> earlier =
+            new EnumMap<>(PermissionScope.Kind.class);
 
     /** A destination of the rule in one line, which the rule in an earlier line decides. */
     record Hidden(int line, PermissionScope destination, int byLine) {}
 
+    /** A pattern, and for each role the rules that name both. */
+    private record EarlierPattern(DestinationPattern pattern, Map<String, List<PermissionRule>> byRole) {}
+
+    private HiddenPermissionRules(PermissionRules rules) {
+        this.rules = rules;
+    }
+
     /** @param isAllowing whether to find allow rules or deny rules */
-    static List<Hidden> find(List<PermissionRule> rules, boolean isAllowing) {
+    static List<Hidden> find(PermissionRules rules, boolean isAllowing) {
+        boolean hasDenial = !rules.rules().stream().allMatch(PermissionRule::isAllowing);
+        return hasDenial ? new HiddenPermissionRules(rules).find(isAllowing) : List.of();
+    }
+
+    private List<Hidden> find(boolean isAllowing) {
         List<Hidden> found = new ArrayList<>();
-        List<PermissionRule> opposite = new ArrayList<>();
-        for (int i = 0; i < rules.size(); i++) {
-            PermissionRule rule = rules.get(i);
-            if (rule.isAllowing() != isAllowing) {
-                opposite.add(rule);
-                continue;
-            }
-            for (DestinationPattern destination : rule.destinations()) {
-                // This filter avoids comparing all pairs in a generated file of thousands of allow rules.
-                if (opposite.stream().anyMatch(other -> covers(other, destination))) {
-                    PermissionScope scope = new PermissionScope(
-                            destination.kind(), destination.pattern().text());
-                    hidingRule(rule, destination, rules.subList(0, i), rules.subList(i + 1, rules.size()))
-                            .ifPresent(first -> found.add(new Hidden(rule.line(), scope, first.line())));
+        for (PermissionRule rule : rules.rules()) {
+            if (rule.isAllowing() == isAllowing) {
+                for (DestinationPattern destination : rule.destinations()) {
+                    hidingRule(rule, destination)
+                            .ifPresent(first -> found.add(new Hidden(rule.line(), destination.scope(), first.line())));
                 }
             }
+            rule.destinations().forEach(destination -> addEarlier(rule, destination));
         }
         return found;
     }
 
-    private static Optional<PermissionRule> hidingRule(
-            PermissionRule rule,
-            DestinationPattern destination,
-            List<PermissionRule> earlier,
-            List<PermissionRule> later) {
+    private void addEarlier(PermissionRule rule, DestinationPattern destination) {
+        EarlierPattern pattern = earlierByScope.computeIfAbsent(destination.scope(), scope -> {
+            EarlierPattern added = new EarlierPattern(destination, new LinkedHashMap<>(2));
+            earlierOf(scope.kind()).add(scope.name(), added);
+            return added;
+        });
+        for (String role : rule.roles()) {
+            pattern.byRole().computeIfAbsent(role, _ -> new ArrayList<>(1)).add(rule);
+        }
+    }
+
+    private PatternTree<EarlierPattern> earlierOf(PermissionScope.Kind kind) {
+        return earlier.computeIfAbsent(kind, _ -> new PatternTree<>());
+    }
+
+    private Optional<PermissionRule> hidingRule(PermissionRule rule, DestinationPattern destination) {
+        List<EarlierPattern> covering = earlierOf(destination.kind())
+                .matching(destination.pattern().text())
+                .stream()
+                .filter(each -> each.pattern().covers(destination))
+                .toList();
+        if (covering.isEmpty()) {
+            return Optional.empty();
+        }
         List<PermissionRule> deciding = new ArrayList<>();
-        boolean hasRest = false;
-        List<PermissionRule> covering =
-                earlier.stream().filter(other -> covers(other, destination)).toList();
+        Set<Permission> rest = EnumSet.noneOf(Permission.class);
         for (String role : rolesOf(rule, covering)) {
             for (Permission permission : rule.rights()) {
                 if (destination.kind() == PermissionScope.Kind.BROKER && permission != Permission.ADMINISTER) {
                     continue;
                 }
                 Optional<PermissionRule> first = firstFor(role, permission, covering);
-                first.ifPresent(deciding::add);
-                // "allow all" hides "deny all", although it leaves out this permission.
-                if (first.isEmpty() && (permission != Permission.IMPERSONATE || rule.isAllowing())) {
-                    if (rule.isAllowing() || allows(later, permission, destination, covering)) {
-                        return Optional.empty();
-                    }
-                    hasRest = true;
+                first.filter(other -> other.isAllowing() != rule.isAllowing()).ifPresent(deciding::add);
+                if (first.isEmpty() && rule.isAllowing()) {
+                    return Optional.empty();
+                } else if (first.isEmpty() && permission != Permission.IMPERSONATE) {
+                    // "allow all" hides "deny all", although it leaves out that permission.
+                    rest.add(permission);
                 }
             }
         }
-        deciding.removeIf(other -> other.isAllowing() == rule.isAllowing());
-        if (hasRest) {
+        if (!rest.isEmpty()) {
             // After an allow rule for the same destinations, "deny all" merely says that the rest is denied.
             deciding.removeIf(other -> other.destinations().stream()
                     .noneMatch(each -> each.covers(destination) && !destination.covers(each)));
         }
-        return deciding.stream().findFirst();
+        return deciding.stream()
+                .findFirst()
+                .filter(_ -> rest.stream().noneMatch(each -> isAllowedAfter(rule, each, destination, covering)));
     }
 
     /** A deny rule for everybody is also meant for the roles of the earlier rules. */
-    private static Set<String> rolesOf(PermissionRule rule, List<PermissionRule> covering) {
+    private static Set<String> rolesOf(PermissionRule rule, List<EarlierPattern> covering) {
         Set<String> roles = new LinkedHashSet<>(rule.roles());
         if (!rule.isAllowing() && roles.contains(PermissionRule.EVERYBODY)) {
-            covering.forEach(other -> roles.addAll(other.roles()));
+            covering.forEach(each -> roles.addAll(each.byRole().keySet()));
         }
         return roles;
     }
 
-    private static Optional<PermissionRule> firstFor(String role, Permission permission, List<PermissionRule> rules) {
-        return rules.stream()
-                .filter(rule -> rule.appliesTo(Set.of(role), permission))
-                .findFirst();
+    private static Optional<PermissionRule> firstFor(
+            String role, Permission permission, List<EarlierPattern> covering) {
+        PermissionRule first = null;
+        for (EarlierPattern pattern : covering) {
+            for (String named : List.of(role, PermissionRule.EVERYBODY)) {
+                for (PermissionRule rule : pattern.byRole().getOrDefault(named, List.of())) {
+                    if (rule.rights().contains(permission) && (first == null || rule.line() < first.line())) {
+                        first = rule;
+                    }
+                }
+            }
+        }
+        return Optional.ofNullable(first);
     }
 
     /** Any role that the covering rules leave undecided counts, because a user can have several. */
-    private static boolean allows(
-            List<PermissionRule> later,
+    private boolean isAllowedAfter(
+            PermissionRule denial,
             Permission permission,
             DestinationPattern destination,
-            List<PermissionRule> covering) {
-        return later.stream()
-                .anyMatch(rule -> rule.isAllowing()
+            List<EarlierPattern> covering) {
+        return rules.candidatesFor(destination.scope()).stream()
+                .anyMatch(rule -> rule.line() > denial.line()
+                        && rule.isAllowing()
                         && rule.rights().contains(permission)
                         && rule.destinations().stream().anyMatch(destination::overlaps)
                         && rule.roles().stream()
                                 .anyMatch(role ->
                                         firstFor(role, permission, covering).isEmpty()));
-    }
-
-    private static boolean covers(PermissionRule rule, DestinationPattern destination) {
-        return rule.destinations().stream().anyMatch(other -> other.covers(destination));
     }
 }

@@ -24,6 +24,10 @@ record PermissionRule(
 
     /** The destinations of one kind whose names match a pattern. */
     record DestinationPattern(PermissionScope.Kind kind, NamePattern pattern) {
+        PermissionScope scope() {
+            return new PermissionScope(kind, pattern.text());
+        }
+
         boolean covers(DestinationPattern other) {
             return kind == other.kind && pattern.covers(other.pattern.text());
         }

@@ -60,7 +60,7 @@ public final class PermissionRules {
      */
     public static PermissionRules read(Path file) throws IOException {
         PermissionRules read = parse(TextLineReader.all(file), file.toString());
-        HiddenPermissionRules.find(read.rules, false).stream().findFirst().ifPresent(hidden -> {
+        HiddenPermissionRules.find(read, false).stream().findFirst().ifPresent(hidden -> {
             throw new IllegalArgumentException("invalid permissions file: file=" + file + " line=" + hidden.line()
                     + " reason=deny rule is hidden by an earlier rule, move it above that one or remove it:"
                     + " destination="
@@ -179,9 +179,11 @@ public final class PermissionRules {
 
     /** The rules that may decide about a scope, in the order of the file. A rule may follow itself. */
     List<PermissionRule> candidatesFor(PermissionScope scope) {
-        return NamePattern.isPattern(scope.name())
-                ? rules
-                : byPattern.get(scope.kind()).matching(scope.name());
+        // The tree cannot rule out anything for a pattern that begins with any words.
+        if (scope.name().startsWith(Wildcards.ANY_WORDS)) {
+            return rules;
+        }
+        return byPattern.get(scope.kind()).mayOverlap(scope.name());
     }
 
     /** Describes the patterns that are probably in another product's syntax. Only allow rules can have them. */
@@ -196,7 +198,7 @@ public final class PermissionRules {
     public List<String> warnings() {
         List<String> warnings = suspectPatterns(rules);
         warnings.addAll(invisibleEnds(rules));
-        HiddenPermissionRules.find(rules, true)
+        HiddenPermissionRules.find(this, true)
                 .forEach(hidden -> warnings.add("rule is hidden by an earlier one, because the first match wins:"
                         + " destination=" + hidden.destination() + " line=" + hidden.line() + " hiddenByLine="
                         + hidden.byLine()));

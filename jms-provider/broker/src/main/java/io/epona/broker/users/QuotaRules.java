@@ -15,6 +15,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The rules of a quota file, one per line. For each quota, the first rule that matches the user and sets it decides.
@@ -38,19 +40,21 @@ public final class QuotaRules {
     private static final Pattern NEXT_QUOTA = Pattern.compile(" (?=[^ =]+ ?=)");
 
     private final List<Rule> rules;
+    private final Map<String, List<Rule>> bySubject;
 
     /** @param text the rule with single spaces and plain values, which shards compare */
-    private record Rule(int line, String text, String subject, Map<Quota, Long> values) {
-        boolean matches(String name, Set<String> roles) {
-            if (subject.startsWith(ROLE)) {
-                return roles.contains(subject.substring(ROLE.length()));
-            }
-            return subject.equals(PermissionRule.EVERYBODY) || subject.equals(name == null ? ANONYMOUS : USER + name);
-        }
-    }
+    private record Rule(int line, String text, String subject, Map<Quota, Long> values) {}
 
     private QuotaRules(List<Rule> rules) {
         this.rules = List.copyOf(rules);
+        this.bySubject = rules.stream().collect(Collectors.groupingBy(Rule::subject));
+    }
+
+    /** The subjects of the rules that match a client, whose name is null if it is anonymous. */
+    private static Stream<String> subjectsOf(String name, Set<String> roles) {
+        return Stream.concat(
+                Stream.of(PermissionRule.EVERYBODY, name == null ? ANONYMOUS : USER + name),
+                roles.stream().map(role -> ROLE + role));
     }
 
     /**
@@ -124,10 +128,12 @@ public final class QuotaRules {
      */
     Map<Quota, QuotaLimit> limitsOf(String name, Set<String> roles) {
         Map<Quota, QuotaLimit> limits = new EnumMap<>(Quota.class);
-        for (Rule rule : rules) {
-            if (rule.matches(name, roles)) {
-                rule.values().forEach((quota, value) -> limits.putIfAbsent(quota, new QuotaLimit(value, rule.line())));
-            }
+        List<Rule> matching = subjectsOf(name, roles)
+                .flatMap(subject -> bySubject.getOrDefault(subject, List.of()).stream())
+                .sorted(Comparator.comparingInt(Rule::line))
+                .toList();
+        for (Rule rule : matching) {
+            rule.values().forEach((quota, value) -> limits.putIfAbsent(quota, new QuotaLimit(value, rule.line())));
         }
         limits.values().removeIf(limit -> limit.value() == NO_LIMIT);
         return limits;
@@ -139,10 +145,13 @@ public final class QuotaRules {
 
     /** Describes the rules that match none of these users by name or role, which may be typos. */
     public List<String> unknownSubjects(List<User> users) {
+        Set<String> known = users.stream()
+                .flatMap(user -> subjectsOf(user.name(), user.roles()))
+                .collect(Collectors.toSet());
         return rules.stream()
                 .filter(rule ->
                         rule.subject().startsWith(USER) || rule.subject().startsWith(ROLE))
-                .filter(rule -> users.stream().noneMatch(user -> rule.matches(user.name(), user.roles())))
+                .filter(rule -> !known.contains(rule.subject()))
                 .map(rule -> "subject=" + rule.subject() + " line=" + rule.line())
                 .toList();
     }
@@ -161,9 +170,9 @@ public final class QuotaRules {
             List<String> subjects = new ArrayList<>(List.of(PermissionRule.EVERYBODY, rule.subject()));
             roles.getOrDefault(rule.subject(), Set.of()).forEach(role -> subjects.add(ROLE + role));
             rule.values().forEach((quota, value) -> {
-                Map<String, Rule> bySubject = firstRules.computeIfAbsent(quota, _ -> new HashMap<>());
+                Map<String, Rule> firsts = firstRules.computeIfAbsent(quota, _ -> new HashMap<>());
                 subjects.stream()
-                        .map(bySubject::get)
+                        .map(firsts::get)
                         .filter(Objects::nonNull)
                         .min(Comparator.comparingInt(Rule::line))
                         .filter(first -> !first.values().get(quota).equals(value))
@@ -171,7 +180,7 @@ public final class QuotaRules {
                                 warnings.add("rule is hidden by an earlier one, because the first match wins: subject="
                                         + rule.subject() + " quota=" + quota.key() + " line=" + rule.line()
                                         + " hiddenByLine=" + first.line()));
-                bySubject.putIfAbsent(rule.subject(), rule);
+                firsts.putIfAbsent(rule.subject(), rule);
             });
         }
         return warnings;

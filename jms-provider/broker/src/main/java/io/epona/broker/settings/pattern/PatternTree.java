@@ -73,7 +73,24 @@ public final class PatternTree<T> {
         Search<T> search = new Search<>();
         search.enter(root);
         for (String word : Wildcards.words(name)) {
-            search.advance(word);
+            search.advance(word, false);
+        }
+        return search.values();
+    }
+
+    /**
+     * The values of at least those patterns that have a matching name in common with this one, in the order in which
+     * they were added. Only the words before its first {@code #} narrow the search.
+     */
+    public List<T> mayOverlap(String pattern) {
+        Search<T> search = new Search<>();
+        search.enter(root);
+        for (String word : Wildcards.words(pattern)) {
+            if (word.equals(Wildcards.ANY_WORDS)) {
+                search.enterAllBelow();
+                break;
+            }
+            search.advance(word, word.equals(Wildcards.ONE_WORD));
         }
         return search.values();
     }
@@ -85,14 +102,26 @@ public final class PatternTree<T> {
 
         private List<Node<T>> nodes = new ArrayList<>();
 
-        void advance(String word) {
+        /** @param isAny whether the word stands for every word */
+        void advance(String word, boolean isAny) {
             List<Node<T>> parents = nodes;
             nodes = new ArrayList<>(openEnded);
             // A queue's name may have a wildcard as a plain word, which only a wildcard of a pattern matches.
             boolean isPlain = !word.equals(Wildcards.ONE_WORD) && !word.equals(Wildcards.ANY_WORDS);
             for (Node<T> parent : parents) {
-                enter(parent.children.get(Wildcards.ONE_WORD));
-                enter(isPlain ? parent.children.get(word) : null);
+                if (isAny) {
+                    parent.children.forEach((next, child) -> enter(next.equals(Wildcards.ANY_WORDS) ? null : child));
+                } else {
+                    enter(parent.children.get(Wildcards.ONE_WORD));
+                    enter(isPlain ? parent.children.get(word) : null);
+                }
+            }
+        }
+
+        void enterAllBelow() {
+            Set<Node<T>> listed = new HashSet<>(nodes);
+            for (int i = 0; i < nodes.size(); i++) {
+                nodes.get(i).children.values().stream().filter(listed::add).forEach(nodes::add);
             }
         }
 

@@ -9,6 +9,7 @@ import io.epona.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -46,6 +47,37 @@ class PatternTreeTest {
             entries.forEach(each -> tree.remove(each.pattern(), each));
             assertTrue(tree.isEmpty());
         });
+    }
+
+    @TestFactory
+    Stream<DynamicTest> shouldFindEachOverlappingPatternOnceInTheOrderOfAddition() {
+        return SeedTests.of(Seeds.series(3, 3), seed -> {
+            RandomNames draw = new RandomNames(new Random(seed));
+            PatternTree<Entry> patterns = new PatternTree<>();
+            List<Entry> entries = new ArrayList<>();
+            for (int step = 0; step < 200; step++) {
+                entries.add(new Entry(draw.pattern(), step));
+                patterns.add(entries.getLast().pattern(), entries.getLast());
+                NamePattern wanted = NamePattern.of(draw.pattern());
+                Predicate<Entry> overlaps = each -> wanted.overlaps(each.pattern());
+
+                assertEquals(
+                        entries.stream().filter(overlaps).toList(),
+                        patterns.mayOverlap(wanted.text()).stream()
+                                .filter(overlaps)
+                                .toList(),
+                        "pattern=" + wanted);
+            }
+        });
+    }
+
+    @Test
+    void shouldLeaveOutThePatternsOfOtherTenants() {
+        for (int tenant = 0; tenant < 100; tenant++) {
+            tree.add("eu.t" + tenant + ".#", new Entry("", tenant));
+        }
+
+        assertEquals(List.of(new Entry("", 7)), tree.mayOverlap("*.t7.audit.#"));
     }
 
     /** A search that backtracks would not end. */
