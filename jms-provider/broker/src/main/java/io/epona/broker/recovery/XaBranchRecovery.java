@@ -124,7 +124,6 @@ public final class XaBranchRecovery implements EffectHandler.Branches {
         work.xid = xid;
         XaBranch branch = new XaBranch(
                 xid, new XaBranchRecordEncoder.BranchOrigin(connection, effect.clientId(), startedMs), 0, work.sent);
-        producers.forEachLong(branch::addProducer);
         XaBranchAccess.parse(effect.access()).users().forEach(branch::addUser);
         work.sent.restoreSender(senderOf(branch));
         branch.prepare(number, preparedMs, effect.shards());
@@ -133,6 +132,7 @@ public final class XaBranchRecovery implements EffectHandler.Branches {
         }
         store.outcomes().remove(xid);
         store.add(branch);
+        producers.forEachLong(producerId -> store.involve(branch, producerId));
         store.recordedAt(branch, work.position, position);
     }
 

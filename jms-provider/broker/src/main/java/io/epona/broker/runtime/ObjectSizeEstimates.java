@@ -26,7 +26,7 @@ public final class ObjectSizeEstimates {
     public static final int CONSUMER = 1152;
 
     /** An XA branch without its messages. */
-    public static final int BRANCH = 1536;
+    public static final int BRANCH = 1792;
 
     /** A schedule without its message. */
     public static final int SCHEDULE = 1024;

@@ -198,7 +198,6 @@ public final class XaBranch {
     void enter(XaParticipantSession session, XaBranchPart part) {
         startedParts.add(part);
         associatedSessions.add(session);
-        producers.add(session.producerId());
         work.resumeGroups(session);
     }
 
@@ -253,7 +252,8 @@ public final class XaBranch {
         return parts.size();
     }
 
-    public void addProducer(long producerId) {
+    /** See {@link XaBranchStore#involve}. */
+    void addProducer(long producerId) {
         producers.add(producerId);
     }
 

@@ -257,6 +257,7 @@ public final class XaBranchAssociations {
                 || branch.hasPart(part)
                 || start.kind() == BranchStart.REPLAY && windows.isSpent(part);
         if (!isRepetition) {
+            store.involve(branch, session.producerId());
             branch.enter(session, part);
         }
         session.associate(new XaAssociation(start.xid(), branch, part, isRepetition));
@@ -441,8 +442,8 @@ public final class XaBranchAssociations {
 
     /** The branches that the end of a session would roll back. */
     public List<XaBranch> unpreparedOf(XaParticipantSession session) {
-        return store.all().stream()
-                .filter(branch -> branch.isActive() && branch.involves(session.producerId()))
+        return store.involving(session.producerId()).stream()
+                .filter(XaBranch::isActive)
                 .toList();
     }
 

@@ -20,6 +20,7 @@ import io.epona.broker.transaction.large.LargeTransactionStore;
 import io.epona.protocol.BranchXid;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -37,6 +38,8 @@ public final class XaBranchStore implements JournaledState {
     private static final int LAST_RECORD_LENGTH = 256;
 
     private final Map<BranchXid, XaBranch> byXid = new LinkedHashMap<>();
+    /** The branches of {@link #byXid}, by the producer id of each session that they involve. */
+    private final Map<Long, Set<XaBranch>> byProducer = new HashMap<>();
     /** The journaled branches, in position order. */
     private final Set<XaBranch> recorded = new LinkedHashSet<>();
 
@@ -86,14 +89,33 @@ public final class XaBranchStore implements JournaledState {
     public void add(XaBranch branch) {
         XaBranch former = byXid.put(branch.xid(), branch);
         if (former != null) {
-            leaveRecorded(former);
+            forget(former);
         }
+    }
+
+    /** Notes that a session is or was associated with a branch of this store. */
+    public void involve(XaBranch branch, long producerId) {
+        assert find(branch.xid()) == branch;
+        branch.addProducer(producerId);
+        byProducer.computeIfAbsent(producerId, _ -> new LinkedHashSet<>(2)).add(branch);
+    }
+
+    /** A live view of the branches that involve a session. */
+    Set<XaBranch> involving(long producerId) {
+        return byProducer.getOrDefault(producerId, Set.of());
     }
 
     public void remove(XaBranch branch) {
         branch.stopTimer();
         byXid.remove(branch.xid(), branch);
+        forget(branch);
+    }
+
+    private void forget(XaBranch branch) {
         leaveRecorded(branch);
+        for (long producerId : branch.producers()) {
+            byProducer.computeIfPresent(producerId, (_, all) -> all.remove(branch) && all.isEmpty() ? null : all);
+        }
     }
 
     private void leaveRecorded(XaBranch branch) {
@@ -141,8 +163,8 @@ public final class XaBranchStore implements JournaledState {
 
     /** Whether any branch that involves this session has consumed the message. */
     boolean holds(long producerId, MessageQueue queue, long messageNumber) {
-        for (XaBranch branch : byXid.values()) {
-            if (branch.involves(producerId) && branch.work().holds(queue, messageNumber)) {
+        for (XaBranch branch : involving(producerId)) {
+            if (branch.work().holds(queue, messageNumber)) {
                 return true;
             }
         }
@@ -284,8 +306,14 @@ public final class XaBranchStore implements JournaledState {
                 .completed(outcome.xid(), outcome.outcome(), outcome.completedMs(), outcome.shards(), outcome.access());
     }
 
-    /** Adds the branches' sent and consumed messages to the audit. */
+    /** Adds the branches' sent and consumed messages to the audit, and verifies their index. */
     public void audit(ReferenceCountCheck check) {
         byXid.values().forEach(branch -> branch.work().audit(check));
+        check.compare(
+                "index of branches differs:",
+                byProducer.values().stream().mapToLong(Set::size).sum(),
+                byXid.values().stream()
+                        .mapToLong(each -> each.producers().size())
+                        .sum());
     }
 }
