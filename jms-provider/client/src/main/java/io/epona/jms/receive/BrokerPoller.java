@@ -111,7 +111,7 @@ public final class BrokerPoller {
     private RequestsAwaitingResponse.Request look(ClientConsumer consumer, FetchEvent event, boolean endsCredit) {
         consumer.on(event);
         long nextId = consumer.deliveries().nextId();
-        return requests.begin(number -> SessionRequestEncoder.look(number, consumer.number(), endsCredit), () -> {
+        return requests.beginAtOnce(number -> SessionRequestEncoder.look(number, consumer.number(), endsCredit), () -> {
             if (endsCredit) {
                 consumer.on(FetchEvent.CREDIT_ENDED);
             } else if (consumer.deliveries().nextId() == nextId) {

@@ -2,6 +2,7 @@ package io.epona.jms.receive;
 
 import io.epona.jms.receive.ClientConsumer.Search;
 import io.epona.jms.session.FrameWriter;
+import io.epona.jms.session.OutgoingFrame;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.wire.Demand;
@@ -135,8 +136,14 @@ final class RecallResponder {
         if (mayWrite(consumer)) {
             // The broker must not take finished messages for the cause of a crash, or keep their groups here.
             acknowledgements.write();
-            writer.write(SessionRequestEncoder.reportDemand(
-                    consumer.number(), demand, consumer.deliveries().nextId()));
+            OutgoingFrame report = SessionRequestEncoder.reportDemand(
+                    consumer.number(), demand, consumer.deliveries().nextId());
+            if (demand == Demand.POLLING) {
+                // The poll follows and takes the report along, without waking the event loop.
+                writer.writeDeferred(report);
+            } else {
+                writer.write(report);
+            }
         }
     }
 }
