@@ -4,8 +4,9 @@ import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.shard.ShardedSession;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -15,7 +16,7 @@ import java.util.concurrent.locks.ReentrantLock;
 final class ConnectionSessionSet {
     private final ReentrantLock lock;
     private final ConnectionConsumerSet connectionConsumers;
-    private final List<JmsSessionState> sessions = new ArrayList<>();
+    private final Set<JmsSessionState> sessions = new LinkedHashSet<>();
     private boolean isStarted;
     /** Whether dispatch is paused while a stop waits for running listeners. */
     private boolean isPaused;

@@ -24,8 +24,8 @@ import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -51,7 +51,7 @@ final class JmsSessionState {
     private final SessionCloser closer;
     private final ReceivedDuplicateIds receivedIds = new ReceivedDuplicateIds();
     /** Guarded by the monitor. */
-    private final List<EponaConsumer> consumers = new ArrayList<>();
+    private final Set<EponaConsumer> consumers = new LinkedHashSet<>();
 
     /** Null until a consumer's listener is called. */
     private JmsMessageDecoder listenerDecoder;

@@ -4,7 +4,9 @@ import io.epona.jms.receive.ClientConsumer;
 import io.epona.protocol.WrappingCounter;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /** Maps the session, consumer and request numbers of incoming frames to their objects. Thread-safe. */
 final class FrameRoutingTable {
@@ -16,12 +18,25 @@ final class FrameRoutingTable {
      */
     private final Map<Integer, Integer> requests = new ConcurrentHashMap<>();
 
+    /** By session number, so that a close need not search the entries of all other sessions. */
+    private final Map<Integer, SessionEntries> entries = new ConcurrentHashMap<>();
+
     private final WrappingCounter sessionNumbers = new WrappingCounter();
     private final WrappingCounter consumerNumbers = new WrappingCounter();
     private final WrappingCounter requestNumbers = new WrappingCounter();
 
+    private record SessionEntries(Set<Integer> requests, Set<ClientConsumer> consumers) {}
+
     int nextSession() {
-        return sessionNumbers.next(sessions::containsKey);
+        SessionEntries added = new SessionEntries(ConcurrentHashMap.newKeySet(), ConcurrentHashMap.newKeySet());
+        return sessionNumbers.next(number -> entries.putIfAbsent(number, added) != null);
+    }
+
+    private void change(int session, Consumer<SessionEntries> change) {
+        SessionEntries own = entries.get(session);
+        if (own != null) {
+            change.accept(own);
+        }
     }
 
     int nextConsumer() {
@@ -30,7 +45,9 @@ final class FrameRoutingTable {
 
     /** Returns the number of a new request. */
     int addRequest(int session) {
-        return requestNumbers.next(request -> requests.putIfAbsent(request, session) != null);
+        int number = requestNumbers.next(request -> requests.putIfAbsent(request, session) != null);
+        change(session, own -> own.requests().add(number));
+        return number;
     }
 
     void add(int number, ClientSession session) {
@@ -39,18 +56,23 @@ final class FrameRoutingTable {
 
     void removeSession(int number) {
         sessions.remove(number);
-        requests.values().removeIf(session -> session == number);
-        consumers.removeIf(consumer -> consumer.handler().session() == number);
+        SessionEntries own = entries.remove(number);
+        if (own != null) {
+            own.requests().forEach(request -> requests.remove(request, number));
+            own.consumers().forEach(this::remove);
+        }
     }
 
     void add(ClientConsumer consumer) {
         consumers.add(consumer.number(), consumer);
+        change(consumer.handler().session(), own -> own.consumers().add(consumer));
     }
 
     /** Does nothing if the consumer was removed before, even if another one has its number by now. */
     void remove(ClientConsumer consumer) {
         if (consumers.get(consumer.number()) == consumer) {
             consumers.remove(consumer.number());
+            change(consumer.handler().session(), own -> own.consumers().remove(consumer));
         }
     }
 
@@ -77,6 +99,10 @@ final class FrameRoutingTable {
     /** Removes a request that has its response, and returns its session; null if the session is closed. */
     ClientSession takeRequest(long request) {
         Integer session = requests.remove((int) request);
-        return session == null ? null : sessions.get(session);
+        if (session == null) {
+            return null;
+        }
+        change(session, own -> own.requests().remove((int) request));
+        return sessions.get(session);
     }
 }

@@ -3,7 +3,6 @@ package io.epona.jms.link;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.function.Predicate;
 
 /**
  * A map from sequential ids to objects, stored in pages so that a lookup among thousands touches little memory.
@@ -26,30 +25,19 @@ final class PagedIdToObjectMap<E> {
                 .set(number & PAGE_LENGTH - 1, element);
     }
 
-    /** Does nothing if the id is unknown. */
+    /** Does nothing if the id is unknown. Also removes the page if it becomes empty. */
     synchronized void remove(int number) {
-        E removed = get(number);
-        removeIf(number >> PAGE_SHIFT, element -> element == removed);
-    }
-
-    synchronized void removeIf(Predicate<E> isRemoved) {
-        pages.keySet().forEach(page -> removeIf(page, isRemoved));
-    }
-
-    /** Also removes the page if it becomes empty. */
-    private void removeIf(int pageNumber, Predicate<E> isRemoved) {
-        AtomicReferenceArray<E> page = pages.get(pageNumber);
-        boolean isEmpty = true;
-        for (int i = 0; page != null && i < PAGE_LENGTH; i++) {
-            E element = page.get(i);
-            if (element != null && isRemoved.test(element)) {
-                page.set(i, null);
+        AtomicReferenceArray<E> page = pages.get(number >> PAGE_SHIFT);
+        if (page == null) {
+            return;
+        }
+        page.set(number & PAGE_LENGTH - 1, null);
+        for (int i = 0; i < PAGE_LENGTH; i++) {
+            if (page.get(i) != null) {
+                return;
             }
-            isEmpty &= page.get(i) == null;
         }
-        if (isEmpty) {
-            pages.remove(pageNumber);
-        }
+        pages.remove(number >> PAGE_SHIFT);
     }
 
     /** The number of allocated pages. */

@@ -2,7 +2,6 @@ package io.epona.jms.receive;
 
 import io.epona.protocol.BranchXid;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 
 /**
@@ -16,10 +15,10 @@ public final class XaMessageGroupOrderGuard {
     /** Branches that may have consumed the predecessor of a message that is prefetched or on its way. */
     private final Set<BranchXid> undecided = new HashSet<>();
 
-    /** Called when the session leaves a branch that has consumed these deliveries. */
-    public void raise(BranchXid xid, List<AckRange> consumed) {
-        for (AckRange range : consumed) {
-            if (range.consumer().prefetch().hasGroups()) {
+    /** Called when the session leaves a branch that has consumed from these consumers. */
+    public void raise(BranchXid xid, Set<ClientConsumer> consumers) {
+        for (ClientConsumer consumer : consumers) {
+            if (consumer.prefetch().hasGroups()) {
                 undecided.add(xid);
                 return;
             }

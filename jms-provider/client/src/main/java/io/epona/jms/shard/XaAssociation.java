@@ -41,6 +41,9 @@ final class XaAssociation {
     /** The uncompleted branches that the session has left. This also keeps their placements alive. */
     private final Map<BranchXid, Former> former = new HashMap<>();
 
+    /** How many were uncompleted at the last sweep. The next waits for twice as many, so a start scans few. */
+    private int keptCount;
+
     private State state = State.NONE;
     private BranchXid xid;
     private volatile Placement current;
@@ -81,8 +84,9 @@ final class XaAssociation {
 
     void onStarted(Placement placement) {
         moveTo(State.ACTIVE);
-        if (!former.isEmpty()) {
+        if (former.size() > 2 * keptCount) {
             former.values().removeIf(each -> each.placement().isOver());
+            keptCount = former.size();
         }
         placement.addAssociations(1);
         current = placement;

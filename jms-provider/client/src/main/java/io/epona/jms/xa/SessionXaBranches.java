@@ -164,7 +164,7 @@ public final class SessionXaBranches {
             }
             if (!isEarly) {
                 awaitStart(part);
-            } else if (ended.of(xid).isEmpty()) {
+            } else if (!ended.has(xid)) {
                 writer.writeDeferred(XaRequestEncoder.start(sessionNumber, part));
             } else {
                 // The broker holds back the groups that earlier parts consumed from until it has this frame.
@@ -224,7 +224,7 @@ public final class SessionXaBranches {
         } else if (kind == BranchStart.BEGIN && participants.firstPart(xid).isPresent()) {
             // The broker may not know that branch yet.
             throw XaResponse.duplicateBranch(xid);
-        } else if (kind == BranchStart.JOIN && participants.of(xid).isEmpty()) {
+        } else if (kind == BranchStart.JOIN && !participants.isKnown(xid)) {
             throw XaResponse.unknownJoin(xid);
         }
     }
@@ -328,9 +328,7 @@ public final class SessionXaBranches {
      * @return {@link XAResource#XA_OK} or {@link XAResource#XA_RDONLY}
      */
     public int complete(BranchVerb verb, BranchXid xid) throws JMSException, XAException {
-        if (verb == BranchVerb.ROLLBACK
-                && xid.equals(rejected)
-                && participants.of(xid).isEmpty()) {
+        if (verb == BranchVerb.ROLLBACK && xid.equals(rejected) && !participants.isKnown(xid)) {
             // Some transaction managers roll back after a failed prepare, and the Xid may be another branch's.
             return XAResource.XA_OK;
         }

@@ -3,13 +3,14 @@ package io.epona.jms.xa;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.wire.BranchVerb;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Tracks which sessions take part in which XA branch. A transaction manager may join sessions of several connections to
@@ -18,6 +19,8 @@ import java.util.Set;
  */
 public final class XaParticipantRegistry {
     private final Map<BranchXid, Members> branches = new HashMap<>();
+    /** Has no entry for a session without branches. */
+    private final Map<SessionXaBranches, Set<BranchXid>> bySession = new HashMap<>();
 
     /** The participants of one branch. */
     private static final class Members {
@@ -32,6 +35,7 @@ public final class XaParticipantRegistry {
 
     synchronized void add(BranchXid xid, SessionXaBranches session) {
         branches.computeIfAbsent(xid, key -> new Members()).sessions.add(session);
+        bySession.computeIfAbsent(session, key -> new HashSet<>()).add(xid);
     }
 
     /** Registers a branch that starts early; false if the Xid is in use, which only the broker can confirm. */
@@ -50,7 +54,7 @@ public final class XaParticipantRegistry {
         if (members == null || !members.firstPart.isPresent() || members.isCompleting) {
             return false;
         }
-        members.sessions.add(session);
+        add(xid, session);
         return true;
     }
 
@@ -75,6 +79,10 @@ public final class XaParticipantRegistry {
             members.isCompleting = true;
         }
         return of(xid);
+    }
+
+    synchronized boolean isKnown(BranchXid xid) {
+        return branches.containsKey(xid);
     }
 
     /** The sessions that take part in a branch, or did when it was prepared. */
@@ -128,7 +136,7 @@ public final class XaParticipantRegistry {
 
     /** Marks the branches of a session, which the promoted site may lack. */
     synchronized void onForcedPromotion(SessionXaBranches session) {
-        branches.values().forEach(members -> members.predatesForcedPromotion |= members.sessions.contains(session));
+        branchesOf(session).forEach(members -> members.predatesForcedPromotion = true);
     }
 
     synchronized boolean predatesForcedPromotion(BranchXid xid) {
@@ -138,6 +146,9 @@ public final class XaParticipantRegistry {
 
     /** Removes a completed branch. */
     synchronized void remove(BranchXid xid) {
+        for (SessionXaBranches session : of(xid)) {
+            bySession.computeIfPresent(session, (key, xids) -> xids.remove(xid) && xids.isEmpty() ? null : xids);
+        }
         branches.remove(xid);
     }
 
@@ -147,26 +158,31 @@ public final class XaParticipantRegistry {
      * @param parts the Xid of each of its parts, which will not be replayed to a restarted broker
      */
     synchronized void remove(SessionXaBranches session, List<BranchXid> parts) {
-        branches.forEach((xid, members) -> {
-            if (members.sessions.remove(session)) {
-                members.lostParts += Collections.frequency(parts, xid);
-            }
-        });
-        branches.values().removeIf(members -> members.sessions.isEmpty());
+        Set<BranchXid> xids = bySession.getOrDefault(session, Set.of());
+        parts.stream().filter(xids::contains).forEach(xid -> addLostParts(xid, 1));
+        for (BranchXid xid : xids) {
+            branches.computeIfPresent(
+                    xid,
+                    (key, members) -> members.sessions.remove(session) && members.sessions.isEmpty() ? null : members);
+        }
+        bySession.remove(session);
+    }
+
+    private Stream<Members> branchesOf(SessionXaBranches session) {
+        return bySession.getOrDefault(session, Set.of()).stream().map(branches::get);
     }
 
     /**
      * Whether any branch of this session can still be completed, through its own XAResource or another participant's.
      */
     public synchronized boolean canEnd(SessionXaBranches session) {
-        return branches.values().stream()
-                .filter(members -> members.sessions.contains(session))
+        return branchesOf(session)
                 .flatMap(members -> members.sessions.stream())
                 .anyMatch(member -> member.isReachable());
     }
 
     /** Whether the session takes part in an uncompleted branch. */
     public synchronized boolean involves(SessionXaBranches session) {
-        return branches.values().stream().anyMatch(members -> members.sessions.contains(session));
+        return bySession.containsKey(session);
     }
 }

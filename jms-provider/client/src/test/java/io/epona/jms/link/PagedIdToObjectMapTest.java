@@ -17,7 +17,7 @@ class PagedIdToObjectMapTest {
         }
         table.remove(70);
         table.remove(COUNT + 1);
-        table.removeIf(element -> element.endsWith("3"));
+        table.remove(63);
 
         assertEquals("c0", table.get(0));
         assertEquals("c9999", table.get(COUNT - 1));
