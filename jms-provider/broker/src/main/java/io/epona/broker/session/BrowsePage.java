@@ -12,10 +12,17 @@ import io.epona.broker.message.queue.QueueScanBudget;
 import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.protocol.Protocol;
+import java.util.concurrent.TimeUnit;
 
-/** The messages that answer one browse request. They are sent in several steps if some must be read from the disk. */
+/** The messages that answer one browse request. A long scan, or one that reads the disk, takes several steps. */
 final class BrowsePage {
     private static final int MAX_BYTES = 4 * 1024 * 1024;
+
+    /**
+     * How long a scan goes on in further steps before it responds with a page that is not full. The client thus gets a
+     * response in time even if nothing matches.
+     */
+    private static final long SCAN_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final BrokerConnection connection;
     private final int generation;
@@ -30,8 +37,10 @@ final class BrowsePage {
     private final ResponseSender responses;
     private final CandidateFetcher candidates = new CandidateFetcher();
 
-    /** All steps share it, so that the client gets a response in time even if nothing matches. */
+    /** Bounds how long the scan occupies the event loop at a time. */
     private final QueueScanBudget budget = new QueueScanBudget();
+
+    private final long requestedNs;
 
     private long bytes;
     private int count;
@@ -39,6 +48,8 @@ final class BrowsePage {
     /** How a step has ended. */
     enum Progress {
         RESPONDED,
+        /** The scan continues after the event loop's other work. */
+        YIELDED,
         AWAITING_READ,
         /** The socket has no room for the first message, which is large. */
         AWAITING_SOCKET
@@ -54,7 +65,9 @@ final class BrowsePage {
             QueuedMessageReader reader,
             SelectorFilterFactory filters,
             MessageBrowser browser,
-            ResponseSender responses) {
+            ResponseSender responses,
+            long nowNs) {
+        this.requestedNs = nowNs;
         this.connection = connection;
         this.generation = connection.generation();
         this.request = request;
@@ -93,8 +106,8 @@ final class BrowsePage {
     }
 
     /** Sends further messages, and the response once the page is complete. */
-    Progress send(ClientSocket socket) {
-        while (count < request.messages() && bytes < Math.min(request.bytes(), MAX_BYTES) && iterator.next(budget)) {
+    Progress send(ClientSocket socket, long nowNs) {
+        while (hasRoom() && iterator.next(budget)) {
             int length = iterator.chunk().length(iterator.index());
             if (!browser.isBrowsable(iterator.chunk(), iterator.index()) || !fetch()) {
                 continue;
@@ -110,11 +123,19 @@ final class BrowsePage {
         }
         if (budget.endScan()) {
             return Progress.AWAITING_READ;
+        } else if (budget.isSpent() && hasRoom() && !iterator.isAtEnd() && nowNs - requestedNs < SCAN_NS) {
+            iterator.pause();
+            budget.refill(1);
+            return Progress.YIELDED;
         }
         boolean isConfined = request.subscription() == null
                 && connection.authorizer().shards().isConfined(request.queue());
         responses.frames().browseResponse(socket, request.request(), request.session(), iterator, last, isConfined);
         return Progress.RESPONDED;
+    }
+
+    private boolean hasRoom() {
+        return count < request.messages() && bytes < Math.min(request.bytes(), MAX_BYTES);
     }
 
     /** Whether the current message may match, and is in memory. Steps back if it is being read. */

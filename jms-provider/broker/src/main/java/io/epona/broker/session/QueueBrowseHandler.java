@@ -69,8 +69,8 @@ public final class QueueBrowseHandler {
         }
         connection.admitBrowse(MessageSelector.heapBytesOf(selector));
         long last = request.lastMessage() == 0 ? numbers.last() : request.lastMessage();
-        BrowsePage page =
-                new BrowsePage(connection, request, queue, last, selector, reader, filters, browser, responses);
+        BrowsePage page = new BrowsePage(
+                connection, request, queue, last, selector, reader, filters, browser, responses, loop.nanoTime());
         session.afterDurable(_ -> enqueue(page));
     }
 
@@ -140,14 +140,16 @@ public final class QueueBrowseHandler {
     private void respond(BrowsePage page, ClientSocket socket) {
         BrowsePage.Progress progress = BrowsePage.Progress.RESPONDED;
         try {
-            progress = page.send(socket);
+            progress = page.send(socket, loop.nanoTime());
         } finally {
             // A failure ends the request too.
             if (progress == BrowsePage.Progress.RESPONDED) {
                 page.release();
             }
         }
-        if (progress == BrowsePage.Progress.AWAITING_SOCKET) {
+        if (progress == BrowsePage.Progress.YIELDED) {
+            enqueue(page);
+        } else if (progress == BrowsePage.Progress.AWAITING_SOCKET) {
             loop.schedule(RETRY_MS, () -> enqueue(page));
         } else if (progress == BrowsePage.Progress.AWAITING_READ) {
             parkedCount++;

@@ -71,6 +71,11 @@ public final class QueueIterator {
     /** Steps back before the current message. The queue may change until the next call of {@link #next}. */
     public void stepBack() {
         number--;
+        pause();
+    }
+
+    /** Lets the queue change until the next call of {@link #next}. */
+    public void pause() {
         chunk = null;
     }
 
