@@ -151,9 +151,10 @@ public final class DuplicateFilter {
             String id = message.duplicateId(targets.get(i), this);
             if (id != null && !isImported(message.stored())) {
                 String received = message.property(trails);
-                String key = DuplicateTrail.keyOf(destination.uri() + '\n' + id);
+                String uri = destination.uri();
+                String key = DuplicateTrail.keyOf(uri + '\n' + id);
                 // A dead letter may lack a trail, as after an import.
-                int minVisits = destination.uri().equals(message.property(deadLetterOrigin)) ? 1 : 0;
+                int minVisits = uri.equals(message.property(deadLetterOrigin)) ? 1 : 0;
                 trail = trailWriter.extend(received, trail == null ? received : trail, key, minVisits);
             }
         }

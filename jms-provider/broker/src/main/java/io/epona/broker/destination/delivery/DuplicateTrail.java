@@ -16,6 +16,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * trails, so neither the format nor the hash may change. A trail comes from a client, and may be any text.
  */
 final class DuplicateTrail {
+    private static final int RADIX = Character.MAX_RADIX;
     private static final int MAX_ENTRIES = 16;
     private static final int MAX_ENTRY_LENGTH = DuplicateIdProperties.MAX_TRAIL_LENGTH / MAX_ENTRIES - 1;
     private static final int INCARNATION_LENGTH = 6;
@@ -24,7 +25,7 @@ final class DuplicateTrail {
 
     /** Tells this broker from others, until it restarts. */
     private final String incarnation = Long.toString(
-                    ThreadLocalRandom.current().nextLong(1L << 32, Long.MAX_VALUE), Character.MAX_RADIX)
+                    ThreadLocalRandom.current().nextLong(1L << 32, Long.MAX_VALUE), RADIX)
             .substring(1, 1 + INCARNATION_LENGTH);
 
     /**
@@ -39,7 +40,11 @@ final class DuplicateTrail {
 
     /** @param destinationAndId the URI to which a message is addressed, a line feed, and its id */
     static String keyOf(String destinationAndId) {
-        return Long.toUnsignedString(GroupHash.of(destinationAndId), Character.MAX_RADIX) + '.';
+        long hash = GroupHash.of(destinationAndId);
+        // Long.toUnsignedString has the same result, but goes through BigInteger for half of all hashes.
+        long leading = Long.divideUnsigned(hash, RADIX);
+        char last = Character.forDigit((int) Long.remainderUnsigned(hash, RADIX), RADIX);
+        return (leading == 0 ? "" : Long.toString(leading, RADIX)) + last + '.';
     }
 
     /** A quick check of whether any count is above 1. */
