@@ -73,6 +73,7 @@ final class ClientResumeGracePeriod {
                 queue.awaitedHolders().remove(connection);
             }
         }
+        connections.redeliveryFlags().onGracePeriodEnded();
         loop.requestCycle();
     }
 

@@ -1,5 +1,6 @@
 package io.epona.broker.destination;
 
+import io.epona.broker.message.collections.IdentitySearch;
 import io.epona.broker.message.match.SelectorIndex;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
@@ -34,7 +35,7 @@ final class SubscriptionSet {
     }
 
     void remove(MessageQueue subscription) {
-        if (queues.remove(subscription)) {
+        if (IdentitySearch.remove(queues, subscription)) {
             durableCount -= subscription.isDurable() ? 1 : 0;
         }
         putFilter(subscription, SubscriptionFilter.ALL);

@@ -242,7 +242,7 @@ public final class ConnectionRegistry implements JournaledState {
                 socket,
                 new ConnectionAuthorizer(
                         access, heap, effects.reserve(), shards, destinations.addresses(), user, quotas, socket),
-                new ConsumedQueueRecorder(socket.isGateway() ? id.asGateway() : id, flags, effects, destinations, loop),
+                new ConsumedQueueRecorder(socket.isGateway() ? id.asGateway() : id, flags, effects, loop),
                 totals,
                 sessionFactory,
                 abandoned);

@@ -1,6 +1,5 @@
 package io.epona.broker.session;
 
-import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.delivery.RedeliveryFlags;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.BrokerEventLoop;
@@ -30,7 +29,6 @@ public final class ConsumedQueueRecorder {
     private final ConnectionId id;
     private final RedeliveryFlags flags;
     private final JournalEffectWriter effects;
-    private final DestinationRegistry destinations;
     private final BrokerEventLoop loop;
 
     /**
@@ -63,16 +61,10 @@ public final class ConsumedQueueRecorder {
     /** Whether the broker has closed the connection without the client's knowledge. */
     private boolean isAbandoned;
 
-    ConsumedQueueRecorder(
-            ConnectionId id,
-            RedeliveryFlags flags,
-            JournalEffectWriter effects,
-            DestinationRegistry destinations,
-            BrokerEventLoop loop) {
+    ConsumedQueueRecorder(ConnectionId id, RedeliveryFlags flags, JournalEffectWriter effects, BrokerEventLoop loop) {
         this.id = id;
         this.flags = flags;
         this.effects = effects;
-        this.destinations = destinations;
         this.loop = loop;
     }
 
@@ -157,8 +149,9 @@ public final class ConsumedQueueRecorder {
      */
     void releaseReservations(boolean hadShortLived) {
         detachedWhileAwaited.clear();
-        for (MessageQueue queue : destinations.durableQueues()) {
-            if (queue.awaitedHolders().remove(id) && !attachedQueues.containsKey(queue.number())) {
+        for (MessageQueue queue : flags.reservedFor(id)) {
+            queue.awaitedHolders().remove(id);
+            if (!attachedQueues.containsKey(queue.number())) {
                 if (hadShortLived) {
                     effects.consumersDetached(id, queue.number());
                 } else if (!claimedForBranches.contains(queue)) {
@@ -171,7 +164,7 @@ public final class ConsumedQueueRecorder {
 
     /** Called when a resuming client gives up deliveries from before a restart without naming their messages. */
     void flagReserved() {
-        destinations.durableQueues().forEach(this::flagIfReserved);
+        flags.reservedFor(id).forEach(flags::flag);
     }
 
     /** Flags what the connection may have seen before a restart, if the queue still waits for it. */

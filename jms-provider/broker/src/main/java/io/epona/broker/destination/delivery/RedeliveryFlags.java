@@ -11,9 +11,11 @@ import io.epona.broker.storage.effect.DeliveryRangeStore;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.broker.storage.reserve.DiskUse;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntPredicate;
@@ -46,6 +48,9 @@ public final class RedeliveryFlags {
     private final DeliveryRangeStore flagged;
     /** By queue number: what clients may hold from before the restart, unless it has been flagged. */
     private final Map<Integer, PriorityRanges> unreported = new HashMap<>();
+
+    /** The queues that were reserved for each connection at the restart, until the grace period ends. */
+    private final Map<ConnectionId, List<MessageQueue>> reserved = new HashMap<>();
 
     private final Set<MessageQueue> dueForReview = new LinkedHashSet<>();
     private boolean isStopped;
@@ -100,12 +105,25 @@ public final class RedeliveryFlags {
                 if (followsForcedPromotion || holder.isOfGateway()) {
                     queue.awaitedHolders().remove(holder);
                     onHolderLost(holder, queue);
+                } else {
+                    reserved.computeIfAbsent(holder, _ -> new ArrayList<>(1)).add(queue);
                 }
             }
             if (!queue.awaitedHolders().isEmpty()) {
                 openHorizon(queue);
             }
         }
+    }
+
+    /** The queues that still wait for a connection to say what it holds from before the restart. */
+    public List<MessageQueue> reservedFor(ConnectionId holder) {
+        return reserved.getOrDefault(holder, List.of()).stream()
+                .filter(queue -> !queue.isDiscarded() && queue.awaitedHolders().contains(holder))
+                .toList();
+    }
+
+    public void onGracePeriodEnded() {
+        reserved.clear();
     }
 
     private void restoreFlags(MessageQueue queue) {

@@ -1,5 +1,6 @@
 package io.epona.broker.message.match;
 
+import io.epona.broker.message.collections.IdentitySearch;
 import io.epona.broker.message.selector.IndexedFieldHashes;
 import io.epona.broker.message.selector.MessageKeys;
 import io.epona.broker.message.selector.MessageSelector;
@@ -114,7 +115,7 @@ public final class SelectorIndex<T> {
 
     /** Returns whether it was a member. The last member takes its place, so that no other keys change. */
     public boolean remove(T member) {
-        int at = members.indexOf(member);
+        int at = IdentitySearch.indexOf(members, member);
         if (at < 0) {
             return false;
         }

@@ -1,5 +1,6 @@
 package io.epona.broker.message.queue;
 
+import io.epona.broker.message.collections.IdentitySearch;
 import io.epona.broker.message.collections.RoundRobinLine;
 import io.epona.broker.message.recall.CrashSuspects;
 import io.epona.protocol.MessageBatch;
@@ -194,7 +195,7 @@ final class ConsumerDispatcher {
     /** Removes the consumer at once, not in the next turn: an idle queue would otherwise keep it reachable. */
     void detach(QueueConsumer consumer) {
         consumer.setAttached(false);
-        attached.remove(consumer);
+        IdentitySearch.remove(attached, consumer);
         exclusiveConsumer = exclusiveConsumer == consumer ? null : exclusiveConsumer;
         removeCursor(consumer);
         if (consumer.isInLine()) {

@@ -1,5 +1,6 @@
 package io.epona.broker.message.queue;
 
+import io.epona.broker.message.collections.IdentitySearch;
 import io.epona.broker.message.match.KeyIndexBudget;
 import io.epona.broker.message.match.SelectorIndex;
 import io.epona.broker.message.selector.MessageKeys;
@@ -98,7 +99,7 @@ final class SelectorCursorSet implements LaneIndexer.Consumers {
     void remove(SelectorQueueCursor cursor) {
         closed.save(cursor);
         skipping.remove(cursor);
-        if (!unindexed.remove(cursor) && indexed != null) {
+        if (!IdentitySearch.remove(unindexed, cursor) && indexed != null) {
             indexed.remove(cursor);
             missesLeft = MAX_MISSED + keyCount();
             if (!hasIndexed() && !indexed.hasRoomForField()) {

@@ -271,10 +271,6 @@ public final class DuplicateIdStore implements JournaledState {
 
     @Override
     public long recordedLength() {
-        long length = 0;
-        for (DuplicateWindow window : windows.values()) {
-            length += window.recordedLength();
-        }
-        return length;
+        return idCount * DuplicateIdsAddedDecoder.IdsDecoder.sbeBlockLength();
     }
 }

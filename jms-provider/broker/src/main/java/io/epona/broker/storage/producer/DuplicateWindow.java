@@ -232,8 +232,4 @@ final class DuplicateWindow {
     long heapBytes() {
         return (long) ID_BYTES * ids.size() + (long) BLOCK_BYTES * blocks.size();
     }
-
-    long recordedLength() {
-        return (long) DuplicateIdsAddedDecoder.IdsDecoder.sbeBlockLength() * ids.size();
-    }
 }
