@@ -25,7 +25,11 @@ final class LifecycleIdioms {
         clients.atFinish(() -> {
             TemporaryQueue queue = session.createTemporaryQueue();
             queue.delete();
-            requireGone("a temporary queue", () -> session.createConsumer(queue));
+            requireGone("a temporary queue", () -> {
+                // Over AMQP, Artemis creates the queue anew for a consumer, so only the send fails.
+                session.createConsumer(queue);
+                session.createProducer(queue).send(session.createMessage());
+            });
         });
         return IdiomLoad.repeating(() -> session.createTemporaryQueue().delete());
     }
