@@ -122,6 +122,28 @@ class WebSocketTest {
     }
 
     @Test
+    void shouldFrameMessagesAtTheLimitsOfEachLengthField() throws Exception {
+        Events events = new Events();
+        WebSocket socket = HttpClient.newHttpClient()
+                .newWebSocketBuilder()
+                .buildAsync(URI.create("ws://127.0.0.1:" + BROKER.port()), events)
+                .join();
+        socket.sendText("CONNECT\n" + TestBroker.LOGIN + "\naccept-version:1.2\n\n\0", true)
+                .join();
+        events.next();
+
+        for (int length : new int[] {125, 126, 65_535, 65_536}) {
+            // A colon doubles in the receipt, which can thus be longer than the headers of a client's frame.
+            String id = ":".repeat(50) + "x".repeat(length - 100 - "RECEIPT\nreceipt-id:\n\n\0".length());
+            socket.sendText("BEGIN\ntransaction:" + length + "\nreceipt:" + id + "\n\n\0", true)
+                    .join();
+
+            assertEquals("text RECEIPT\nreceipt-id:" + id.replace(":", "\\c") + "\n\n\0", events.next());
+        }
+        socket.abort();
+    }
+
+    @Test
     void shouldCheckEveryOriginOfARequest() throws Exception {
         String origins = "Origin: https://broker.example\r\nOrigin: https://other.example\r\n\r\n";
 

@@ -25,21 +25,22 @@ public final class AmqpCodec {
     private final EncoderState encoderState = encoder.newEncoderState();
     private final EncoderState saslEncoderState = saslEncoder.newEncoderState();
     private final ProtonBuffer output = ProtonBufferAllocator.defaultAllocator().allocateHeapBuffer(1024);
+    private final byte[] frameBytes = new byte[FrameReader.MAX_FRAME_LENGTH];
     private byte[] outputBytes = new byte[1024];
 
     /**
-     * Decodes the next value of a buffer that wraps a whole array, and advances its position.
+     * Decodes the next value of a heap buffer, and advances its position. The result does not refer to the buffer.
      *
      * @throws AmqpException if it is malformed
      */
     public Object decode(ByteBuffer input, boolean isSasl) {
         try {
             // The depth limit of protonj2 does not cover descriptors.
-            int end = input.position() + AmqpValueCheck.checkFirst(input);
-            ProtonBuffer value = ProtonByteArrayBufferAllocator.wrapped(input.array())
-                    .setWriteOffset(end)
-                    .setReadOffset(input.position());
-            input.position(end);
+            byte[] bytes = new byte[AmqpValueCheck.checkFirst(input)];
+            input.get(bytes);
+            ProtonBuffer value = ProtonByteArrayBufferAllocator.wrapped(bytes)
+                    .setWriteOffset(bytes.length)
+                    .setReadOffset(0);
             return isSasl ? saslDecoder.readObject(value, saslDecoderState) : decoder.readObject(value, decoderState);
         } catch (InvalidMessageException | RuntimeException e) {
             decoderState.reset();
@@ -62,6 +63,11 @@ public final class AmqpCodec {
         }
         output.readBytes(outputBytes, 0, length);
         return length;
+    }
+
+    /** Where each frame that is read is copied to. */
+    byte[] frameBytes() {
+        return frameBytes;
     }
 
     byte[] encoded() {

@@ -76,17 +76,16 @@ public final class FrameReader {
         } else if (input.readableBytes() < length) {
             return null;
         }
-        byte[] bytes = new byte[(int) length];
-        input.readBytes(bytes);
-        if (bodyOffset == length) {
-            return new Frame(channel, null, bytes, bodyOffset);
+        ByteBuffer body = ByteBuffer.wrap(codec.frameBytes(), 0, (int) length - bodyOffset);
+        input.skipBytes(bodyOffset).readBytes(body.array(), 0, body.limit());
+        if (!body.hasRemaining()) {
+            return new Frame(channel, (int) length, null, body);
         }
-        ByteBuffer body = ByteBuffer.wrap(bytes).position(bodyOffset);
         Object performative = codec.decode(body, isSasl);
         if (!(isSasl ? performative instanceof SaslPerformative : performative instanceof Performative)) {
             throw new AmqpException(AmqpError.DECODE_ERROR, "frame has no performative");
         }
-        return new Frame(channel, performative, bytes, body.position());
+        return new Frame(channel, (int) length, performative, body);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.epona.amqp.frame;
 
+import io.epona.amqp.message.Payload;
 import io.epona.gateway.GatewaySocket;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
 import org.apache.qpid.protonj2.types.security.SaslPerformative;
@@ -11,6 +12,7 @@ import org.apache.qpid.protonj2.types.transport.Transfer;
 /** Encodes a connection's frames, and gathers them into few writes. Event loop only. */
 public final class FrameWriter {
     private static final int MIN_MAX_FRAME_LENGTH = 512;
+    private static final int FIRST_BATCH_LENGTH = 2048;
     private static final int BATCH_LENGTH = 64 * 1024;
 
     private final AmqpCodec codec;
@@ -35,7 +37,7 @@ public final class FrameWriter {
 
     /** Begins a layer of the protocol. */
     public void header(ProtocolHeader header) {
-        batch().writeLong(header.bytes());
+        batch(Long.BYTES).writeLong(header.bytes());
     }
 
     /** Writes a frame without a body. */
@@ -53,17 +55,16 @@ public final class FrameWriter {
     }
 
     /** Writes a transfer with as much of a message as fits, from an offset on, and returns the next offset. */
-    public int transfer(int channel, Transfer transfer, byte[] message, int offset) {
+    public int transfer(int channel, Transfer transfer, Payload message, int offset) {
         writeDisposition();
         int length = codec.encode(transfer.setMore(false));
-        int part = message.length - offset;
+        int part = message.length() - offset;
         if (FrameReader.HEADER_LENGTH + length + part > maxFrameLength) {
             length = codec.encode(transfer.setMore(true));
             part = maxFrameLength - FrameReader.HEADER_LENGTH - length;
         }
-        writeHeader(channel, 0, length + part)
-                .writeBytes(codec.encoded(), 0, length)
-                .writeBytes(message, offset, part);
+        ByteBuf frame = writeHeader(channel, 0, length + part).writeBytes(codec.encoded(), 0, length);
+        message.writeTo(frame, offset, part);
         endFrame();
         return offset + part;
     }
@@ -99,15 +100,22 @@ public final class FrameWriter {
     }
 
     private ByteBuf writeHeader(int channel, int type, int bodyLength) {
-        return batch().writeInt(FrameReader.HEADER_LENGTH + bodyLength)
+        return batch(FrameReader.HEADER_LENGTH + bodyLength)
+                .writeInt(FrameReader.HEADER_LENGTH + bodyLength)
                 .writeByte(FrameReader.HEADER_LENGTH / FrameReader.WORD_LENGTH)
                 .writeByte(type)
                 .writeShort(channel);
     }
 
-    private ByteBuf batch() {
+    /** Returns a buffer with room for this many bytes. One that is too short is sent, since growing would copy it. */
+    private ByteBuf batch(int room) {
+        int capacity = FIRST_BATCH_LENGTH;
+        if (batch != null && batch.writableBytes() < room) {
+            capacity = Math.min(4 * batch.capacity(), BATCH_LENGTH);
+            writeBatch();
+        }
         if (batch == null) {
-            batch = socket.channel().alloc().ioBuffer(2048);
+            batch = socket.channel().alloc().ioBuffer(Math.max(capacity, room));
             socket.requestFlush();
         }
         return batch;
@@ -122,6 +130,10 @@ public final class FrameWriter {
     /** Passes what has been gathered to the socket. */
     public void flush() {
         writeDisposition();
+        writeBatch();
+    }
+
+    private void writeBatch() {
         if (batch != null) {
             ByteBuf full = batch;
             batch = null;

@@ -72,7 +72,7 @@ final class AmqpSession {
                 }
             }
             case Flow flow -> onFlow(flow);
-            case Attach attach -> onAttach(attach, frame.bytes().length);
+            case Attach attach -> onAttach(attach, frame.length());
             default -> onDetach((Detach) frame.body());
         }
     }

@@ -1,6 +1,7 @@
 package io.epona.amqp.link;
 
 import io.epona.amqp.frame.AmqpErrors;
+import io.epona.amqp.message.Payload;
 import io.epona.gateway.core.Completion;
 import io.epona.gateway.core.ConsumerSpec;
 import io.epona.gateway.core.CoreConsumer;
@@ -46,7 +47,7 @@ final class ConsumerLink implements Link {
     private long presettledId;
 
     /** A delivery, converted. */
-    record Message(CoreDelivery delivery, byte[] payload) {}
+    record Message(CoreDelivery delivery, Payload payload) {}
 
     ConsumerLink(LinkEndpoint endpoint, OutgoingTransfers outgoing) {
         this.endpoint = endpoint;
@@ -207,12 +208,12 @@ final class ConsumerLink implements Link {
 
     private Message take(Message message) {
         UnsignedLong limit = endpoint.request().getMaxMessageSize();
-        if (limit != null && limit.longValue() > 0 && message.payload().length > limit.longValue()) {
+        if (limit != null && limit.longValue() > 0 && message.payload().length() > limit.longValue()) {
             source.settle(message.delivery().id(), Settlement.RELEASE);
             endpoint.detach(AmqpErrors.of(new CoreError(
                     ErrorCode.MESSAGE_TOO_LONG,
-                    "next message exceeds the link's max-message-size: length=" + message.payload().length + " limit="
-                            + limit)));
+                    "next message exceeds the link's max-message-size: length="
+                            + message.payload().length() + " limit=" + limit)));
             return null;
         }
         credit--;

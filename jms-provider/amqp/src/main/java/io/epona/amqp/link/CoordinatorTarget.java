@@ -40,7 +40,7 @@ final class CoordinatorTarget implements LinkTarget {
     }
 
     @Override
-    public void onMessage(byte[] payload, AmqpTransaction enclosing, Consumer<Outcome> outcome) {
+    public void onMessage(ByteBuffer payload, AmqpTransaction enclosing, Consumer<Outcome> outcome) {
         Object request = request(payload);
         if (request instanceof Declare declare && declare.getGlobalId() == null) {
             outcome.accept(context.transactions().declare(this));
@@ -53,11 +53,10 @@ final class CoordinatorTarget implements LinkTarget {
     }
 
     /** Returns the message's value; null if it has none. */
-    private Object request(byte[] payload) {
-        if (payload.length > FrameReader.MAX_FRAME_LENGTH) {
+    private Object request(ByteBuffer sections) {
+        if (sections.remaining() > FrameReader.MAX_FRAME_LENGTH) {
             return null;
         }
-        ByteBuffer sections = ByteBuffer.wrap(payload);
         while (sections.hasRemaining()) {
             if (context.codec().decode(sections, false) instanceof AmqpValue<?> value) {
                 return value.getValue();

@@ -9,6 +9,7 @@ import io.epona.gateway.core.Result;
 import io.epona.gateway.message.Address;
 import io.epona.gateway.message.InvalidMessageException;
 import io.epona.protocol.ErrorCode;
+import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import org.apache.qpid.protonj2.types.messaging.Accepted;
 import org.apache.qpid.protonj2.types.messaging.Outcome;
@@ -68,7 +69,7 @@ final class DestinationTarget implements LinkTarget {
     }
 
     @Override
-    public void onMessage(byte[] payload, AmqpTransaction transaction, Consumer<Outcome> outcome) {
+    public void onMessage(ByteBuffer payload, AmqpTransaction transaction, Consumer<Outcome> outcome) {
         Completion completion =
                 error -> outcome.accept(error == null ? Accepted.getInstance() : new Rejected(AmqpErrors.of(error)));
         byte[] message;

@@ -6,7 +6,7 @@ import io.epona.amqp.frame.Frame;
 import io.epona.gateway.core.Completion;
 import io.epona.gateway.core.CoreError;
 import io.epona.protocol.ErrorCode;
-import java.util.Arrays;
+import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import org.apache.qpid.protonj2.types.messaging.Outcome;
 import org.apache.qpid.protonj2.types.messaging.Rejected;
@@ -121,23 +121,23 @@ final class IncomingLink implements Link {
                     AmqpError.INVALID_FIELD, "previous message is incomplete: deliveryId=" + first.getDeliveryId());
         }
         isSettled |= transfer.getSettled();
-        int length = frame.bytes().length - frame.payloadOffset();
-        long total = (long) length + (parts == null ? 0 : parts.length());
+        ByteBuffer payload = frame.payload();
+        long total = (long) payload.remaining() + (parts == null ? 0 : parts.length());
         if (transfer.getAborted()) {
             end();
             grantCredit();
         } else if (total > context.core().maxMessageLength()) {
             endpoint.detach(AmqpErrors.of(context.core().tooLong(total)));
-        } else if (parts == null && !transfer.getMore()) {
-            complete(Arrays.copyOfRange(frame.bytes(), frame.payloadOffset(), frame.bytes().length));
+        } else if (!transfer.getMore()) {
+            complete(
+                    parts == null
+                            ? payload
+                            : parts.join(payload, context.converter().scratch()));
         } else {
             parts = parts == null ? new PartialMessage() : parts;
             long heldBefore = parts.heldBytes();
-            parts.append(frame.bytes(), frame.payloadOffset());
+            parts.append(payload);
             context.holdInput(parts.heldBytes() - heldBefore);
-            if (!transfer.getMore()) {
-                complete(parts.join());
-            }
         }
     }
 
@@ -167,7 +167,7 @@ final class IncomingLink implements Link {
         parts = null;
     }
 
-    private void complete(byte[] payload) {
+    private void complete(ByteBuffer payload) {
         DeliveryState state = first.getState();
         long format = first.getMessageFormat();
         AmqpTransaction enclosing = transaction;
@@ -175,7 +175,7 @@ final class IncomingLink implements Link {
         end();
         withoutOutcome++;
         completedCount++;
-        averageLength += (payload.length - averageLength) / 8;
+        averageLength += (payload.remaining() - averageLength) / 8;
         if (state instanceof TransactionalState && (enclosing == null || enclosing.isDischarged())) {
             outcome.accept(Transactions.unknown());
         } else if (format != 0) {

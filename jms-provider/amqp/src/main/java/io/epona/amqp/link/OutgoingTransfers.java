@@ -1,6 +1,7 @@
 package io.epona.amqp.link;
 
 import io.epona.amqp.frame.AmqpException;
+import io.epona.amqp.message.Payload;
 import io.epona.gateway.core.CoreError;
 import io.epona.protocol.ErrorCode;
 import java.nio.ByteBuffer;
@@ -34,7 +35,7 @@ final class OutgoingTransfers {
     // The message that is being sent; its link is null between messages.
     private ConsumerLink link;
     private Transfer transfer;
-    private byte[] payload;
+    private Payload payload;
     private int offset;
 
     OutgoingTransfers(LinkContext context, int channel, long window) {
@@ -71,7 +72,7 @@ final class OutgoingTransfers {
             offset = context.writer().transfer(channel, transfer, payload, offset);
             nextTransferId++;
             window--;
-            if (offset == payload.length) {
+            if (offset == payload.length()) {
                 ConsumerLink sender = link;
                 endMessage();
                 sender.onSent();
@@ -90,7 +91,7 @@ final class OutgoingTransfers {
         link = next;
         payload = message.payload();
         offset = 0;
-        context.holdOutput(payload.length);
+        context.holdOutput(payload.heldBytes());
         transfer = new Transfer()
                 .setHandle(next.endpoint().request().getHandle())
                 .setDeliveryId(id)
@@ -104,7 +105,7 @@ final class OutgoingTransfers {
     }
 
     private void endMessage() {
-        context.holdOutput(-payload.length);
+        context.holdOutput(-payload.heldBytes());
         link = null;
         payload = null;
     }

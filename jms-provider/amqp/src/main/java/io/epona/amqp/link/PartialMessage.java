@@ -1,5 +1,6 @@
 package io.epona.amqp.link;
 
+import io.epona.amqp.message.ScratchBuffer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,26 +22,25 @@ final class PartialMessage {
         return capacity;
     }
 
-    /** Appends the bytes from an offset to their end. */
-    void append(byte[] bytes, int offset) {
-        int from = offset;
-        while (from < bytes.length) {
+    /** Copies the remaining bytes. */
+    void append(ByteBuffer bytes) {
+        while (bytes.hasRemaining()) {
             if (length == capacity) {
-                int wanted = Math.max(Math.max(MIN_CHUNK_LENGTH, length / 8), bytes.length - from);
+                int wanted = Math.max(Math.max(MIN_CHUNK_LENGTH, length / 8), bytes.remaining());
                 chunks.add(new byte[Math.min(MAX_CHUNK_LENGTH, wanted)]);
                 capacity += chunks.getLast().length;
             }
             byte[] last = chunks.getLast();
-            int count = Math.min(bytes.length - from, capacity - length);
-            System.arraycopy(bytes, from, last, last.length - (capacity - length), count);
-            from += count;
+            int count = Math.min(bytes.remaining(), capacity - length);
+            bytes.get(last, last.length - (capacity - length), count);
             length += count;
         }
     }
 
-    byte[] join() {
-        ByteBuffer whole = ByteBuffer.allocate(length);
-        chunks.forEach(chunk -> whole.put(chunk, 0, Math.min(chunk.length, whole.remaining())));
-        return whole.array();
+    /** Returns the whole message, given its last frame. */
+    ByteBuffer join(ByteBuffer end, ScratchBuffer scratch) {
+        ByteBuffer whole = scratch.take(length + end.remaining());
+        chunks.forEach(chunk -> whole.put(chunk, 0, Math.min(chunk.length, length - whole.position())));
+        return whole.put(end).flip();
     }
 }

@@ -1,14 +1,13 @@
 package io.epona.amqp.message;
 
 import io.epona.gateway.message.InvalidMessageException;
-import io.epona.gateway.message.Values;
+import io.epona.protocol.message.TypedValue;
 import io.epona.protocol.wire.BodyKind;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The body of an AMQP message as JMS sees it.
@@ -86,8 +85,7 @@ record AmqpBody(BodyKind kind, ByteBuffer content, List<ByteBuffer> shared) {
         return all.flip();
     }
 
-    private static AmqpBody ofValue(AmqpReader in, BodyKind declared, boolean isTranslatable)
-            throws InvalidMessageException {
+    private static AmqpBody ofValue(AmqpReader in, BodyKind declared, boolean isTranslatable) {
         int code = in.peek();
         if (code == FormatCode.NULL) {
             return new AmqpBody(declared == null ? BodyKind.TEXT : declared, null, List.of());
@@ -96,18 +94,18 @@ record AmqpBody(BodyKind kind, ByteBuffer content, List<ByteBuffer> shared) {
         } else if (FormatCode.isBinary(code)) {
             return sharing(BodyKind.BYTES, in.content());
         } else if (FormatCode.isMap(code) && isTranslatable) {
-            Map<String, Object> values = JmsValues.toMap(in.encoded());
-            return values == null ? null : translated(BodyKind.MAP, Values.encode(values));
+            List<TypedValue> values = JmsValues.toMap(in.encoded());
+            return values == null ? null : translated(BodyKind.MAP, TypedValue.encodeAll(values));
         }
         return FormatCode.isList(code) && isTranslatable ? ofLists(in) : null;
     }
 
     /** Joins the list at the reader's position and those of the sections after it. */
-    private static AmqpBody ofLists(AmqpReader in) throws InvalidMessageException {
-        List<Object> values = new ArrayList<>();
+    private static AmqpBody ofLists(AmqpReader in) {
+        List<TypedValue> values = new ArrayList<>();
         while (JmsValues.addElements(in.encoded(), values)) {
             if (!in.hasRemaining()) {
-                return translated(BodyKind.STREAM, Values.encode(values));
+                return translated(BodyKind.STREAM, TypedValue.encodeAll(values));
             }
             in.descriptor();
         }

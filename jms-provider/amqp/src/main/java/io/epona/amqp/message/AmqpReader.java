@@ -1,8 +1,10 @@
 package io.epona.amqp.message;
 
+import io.epona.gateway.message.Utf8Check;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.UUID;
 import org.apache.qpid.protonj2.types.UnsignedLong;
 
@@ -11,28 +13,43 @@ final class AmqpReader {
     /** The result of {@link #scalar} for a decimal, a list, a map, an array and a described value. */
     static final Object UNSUPPORTED = new Object();
 
-    private final ByteBuffer in;
+    private final byte[] in;
+    private final int start;
+    private final int limit;
+    private int at;
 
     AmqpReader(ByteBuffer values) {
-        in = values.slice();
+        in = values.array();
+        start = values.arrayOffset() + values.position();
+        limit = start + values.remaining();
+        at = start;
+    }
+
+    /** A big-endian number of up to eight bytes. */
+    static long unsignedAt(byte[] bytes, int offset, int width) {
+        long value = bytes[offset] & 0xFF;
+        for (int i = 1; i < width; i++) {
+            value = value << Byte.SIZE | bytes[offset + i] & 0xFF;
+        }
+        return value;
     }
 
     boolean hasRemaining() {
-        return in.hasRemaining();
+        return at < limit;
     }
 
     int position() {
-        return in.position();
+        return at - start;
     }
 
     /** The format code of the next value. */
     int peek() {
-        return Byte.toUnsignedInt(in.get(in.position()));
+        return Byte.toUnsignedInt(in[at]);
     }
 
     /** A view of what has been read since a position. */
-    ByteBuffer since(int start) {
-        return in.slice(start, in.position() - start);
+    ByteBuffer since(int position) {
+        return ByteBuffer.wrap(in).slice(start + position, position() - position);
     }
 
     void skip() {
@@ -41,16 +58,15 @@ final class AmqpReader {
             skip();
             skip();
         } else {
-            int length = FormatCode.isSized(code) ? size(code) : FormatCode.width(code);
-            in.position(in.position() + length);
+            advance(FormatCode.isSized(code) ? size(code) : FormatCode.width(code));
         }
     }
 
     /** A view of the next value with its constructor. */
     ByteBuffer encoded() {
-        int start = in.position();
+        int from = position();
         skip();
-        return since(start);
+        return since(from);
     }
 
     /** Reads the descriptor of the next value, or returns null if it has none. */
@@ -76,8 +92,16 @@ final class AmqpReader {
     ByteBuffer content() {
         int code = formatCode();
         int length = code == FormatCode.NULL ? 0 : size(code);
-        in.position(in.position() + length);
-        return since(in.position() - length);
+        return since(advance(length) - start);
+    }
+
+    /** Reads a string or symbol as well-formed UTF-8: malformed bytes become U+FFFD, as in {@link #scalar}. */
+    byte[] utf8() {
+        int length = size(formatCode());
+        int from = advance(length);
+        return Utf8Check.isValid(in, from, length)
+                ? Arrays.copyOfRange(in, from, at)
+                : new String(in, from, length, StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8);
     }
 
     /**
@@ -86,46 +110,40 @@ final class AmqpReader {
      */
     Object scalar() {
         int code = peek();
-        if (FormatCode.isText(code)) {
-            ByteBuffer text = content();
-            return new String(text.array(), text.arrayOffset(), text.remaining(), StandardCharsets.UTF_8);
-        } else if (FormatCode.isBinary(code)) {
-            ByteBuffer bytes = content();
-            return Arrays.copyOfRange(bytes.array(), bytes.arrayOffset(), bytes.arrayOffset() + bytes.remaining());
-        }
-        int start = in.position();
-        Object value = fixedWidth(formatCode());
-        if (value == UNSUPPORTED) {
-            in.position(start);
+        if (FormatCode.isText(code) || FormatCode.isBinary(code)) {
+            int from = advance(size(formatCode()));
+            return FormatCode.isText(code)
+                    ? new String(in, from, at - from, StandardCharsets.UTF_8)
+                    : Arrays.copyOfRange(in, from, at);
+        } else if (code == FormatCode.DESCRIBED || FormatCode.isSized(code)) {
             skip();
+            return UNSUPPORTED;
         }
-        return value;
+        int width = FormatCode.width(formatCode());
+        int from = advance(width);
+        long bits = width == 0 ? 0 : unsignedAt(in, from, Math.min(width, Long.BYTES));
+        return code == FormatCode.UUID
+                ? new UUID(bits, unsignedAt(in, from + Long.BYTES, Long.BYTES))
+                : fixedWidth(code, bits);
     }
 
-    private Object fixedWidth(int code) {
+    private static Object fixedWidth(int code, long bits) {
         return switch (code) {
             case FormatCode.NULL -> null;
             case FormatCode.TRUE -> true;
             case FormatCode.FALSE -> false;
-            case FormatCode.BOOLEAN -> in.get() != 0;
-            case FormatCode.BYTE -> in.get();
-            case FormatCode.UBYTE -> (short) Byte.toUnsignedInt(in.get());
-            case FormatCode.SHORT -> in.getShort();
-            case FormatCode.USHORT -> (int) in.getChar();
-            case FormatCode.SMALL_INT -> (int) in.get();
-            case FormatCode.INT -> in.getInt();
-            case FormatCode.UINT0 -> 0L;
-            case FormatCode.SMALL_UINT -> Byte.toUnsignedLong(in.get());
-            case FormatCode.UINT -> Integer.toUnsignedLong(in.getInt());
-            case FormatCode.SMALL_LONG -> (long) in.get();
-            case FormatCode.LONG, FormatCode.TIMESTAMP -> in.getLong();
-            case FormatCode.ULONG0 -> UnsignedLong.ZERO;
-            case FormatCode.SMALL_ULONG -> UnsignedLong.valueOf(Byte.toUnsignedLong(in.get()));
-            case FormatCode.ULONG -> new UnsignedLong(in.getLong());
-            case FormatCode.FLOAT -> in.getFloat();
-            case FormatCode.DOUBLE -> in.getDouble();
-            case FormatCode.CHAR -> character(in.getInt());
-            case FormatCode.UUID -> new UUID(in.getLong(), in.getLong());
+            case FormatCode.BOOLEAN -> bits != 0;
+            case FormatCode.BYTE -> (byte) bits;
+            case FormatCode.UBYTE, FormatCode.SHORT -> (short) bits;
+            case FormatCode.SMALL_INT -> (int) (byte) bits;
+            case FormatCode.USHORT, FormatCode.INT -> (int) bits;
+            case FormatCode.SMALL_LONG -> (long) (byte) bits;
+            case FormatCode.UINT0, FormatCode.SMALL_UINT, FormatCode.UINT, FormatCode.LONG, FormatCode.TIMESTAMP ->
+                bits;
+            case FormatCode.ULONG0, FormatCode.SMALL_ULONG, FormatCode.ULONG -> UnsignedLong.valueOf(bits);
+            case FormatCode.FLOAT -> Float.intBitsToFloat((int) bits);
+            case FormatCode.DOUBLE -> Double.longBitsToDouble(bits);
+            case FormatCode.CHAR -> character((int) bits);
             default -> UNSUPPORTED;
         };
     }
@@ -138,10 +156,18 @@ final class AmqpReader {
     }
 
     private int formatCode() {
-        return Byte.toUnsignedInt(in.get());
+        return Byte.toUnsignedInt(in[advance(1)]);
     }
 
     private int size(int code) {
-        return FormatCode.width(code) == Byte.BYTES ? Byte.toUnsignedInt(in.get()) : in.getInt();
+        int width = FormatCode.width(code);
+        return (int) unsignedAt(in, advance(width), width);
+    }
+
+    /** Returns the index of the bytes that it skips. The array may have another client's bytes beyond the limit. */
+    private int advance(int length) {
+        int from = Objects.checkFromIndexSize(at, length, limit);
+        at = from + length;
+        return from;
     }
 }

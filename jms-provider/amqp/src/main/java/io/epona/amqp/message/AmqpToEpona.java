@@ -7,6 +7,7 @@ import io.epona.protocol.message.DuplicateIdProperties;
 import io.epona.protocol.message.ForeignProperties;
 import io.epona.protocol.message.SenderProperties;
 import io.epona.protocol.text.JmsNameValidator;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
@@ -27,10 +28,11 @@ public final class AmqpToEpona {
      * Returns the encoded message. The caller checks its length against the broker's limit, and resolves a destination
      * of kind {@code NONE}.
      *
+     * @param payload on the heap; the result does not refer to it
      * @param linkTarget null on the anonymous relay, where the message names its destination
      * @throws InvalidMessageException if the payload is malformed, or Epona cannot store the message
      */
-    public byte[] convert(byte[] payload, Address linkTarget, long nowMs) throws InvalidMessageException {
+    public byte[] convert(ByteBuffer payload, Address linkTarget, long nowMs) throws InvalidMessageException {
         MessageSections sections = new MessageSections(payload);
         SentAnnotations annotations = new SentAnnotations(sections.annotations());
         GatewayMessage message = new GatewayMessage().destination(linkTarget);

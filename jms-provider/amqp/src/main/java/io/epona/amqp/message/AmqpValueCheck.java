@@ -15,27 +15,33 @@ public final class AmqpValueCheck {
     /** How many zero-width array elements are allowed, in addition to one for each byte of the input. */
     static final int SPARE_ZERO_WIDTH_ELEMENTS = 1024;
 
-    private final ByteBuffer in;
+    private final byte[] in;
+    private final int start;
+    private int position;
+    private int limit;
     private long zeroWidthElementsLeft;
 
     private AmqpValueCheck(ByteBuffer values) {
-        in = values.slice();
-        zeroWidthElementsLeft = (long) SPARE_ZERO_WIDTH_ELEMENTS + in.remaining();
+        in = values.array();
+        start = values.arrayOffset() + values.position();
+        position = start;
+        limit = start + values.remaining();
+        zeroWidthElementsLeft = (long) SPARE_ZERO_WIDTH_ELEMENTS + values.remaining();
     }
 
-    /** Checks a sequence of values, from the buffer's position to its limit. Neither is changed. */
+    /** Checks a sequence of values, from a heap buffer's position to its limit. Neither is changed. */
     public static void check(ByteBuffer values) throws InvalidMessageException {
         AmqpValueCheck check = new AmqpValueCheck(values);
-        while (check.in.hasRemaining()) {
+        while (check.position < check.limit) {
             check.value(0);
         }
     }
 
-    /** Checks the value at the buffer's position, which is not changed, and returns its length. */
+    /** Checks the value at a heap buffer's position, which is not changed, and returns its length. */
     public static int checkFirst(ByteBuffer values) throws InvalidMessageException {
         AmqpValueCheck check = new AmqpValueCheck(values);
         check.value(0);
-        return check.in.position();
+        return check.offset();
     }
 
     private void value(int depth) throws InvalidMessageException {
@@ -55,7 +61,7 @@ public final class AmqpValueCheck {
         int code = (int) unsigned(Byte.BYTES);
         if (code != FormatCode.DESCRIBED && !FormatCode.isDefined(code)) {
             throw new InvalidMessageException(
-                    "unknown AMQP format code: code=0x" + Integer.toHexString(code) + " offset=" + (in.position() - 1));
+                    "unknown AMQP format code: code=0x" + Integer.toHexString(code) + " offset=" + (offset() - 1));
         }
         return code;
     }
@@ -64,11 +70,11 @@ public final class AmqpValueCheck {
         int width = FormatCode.width(code);
         int end = endOf(FormatCode.isSized(code) ? unsigned(width) : width);
         if (code < FormatCode.LIST8) {
-            in.position(end);
+            position = end;
             return;
         }
-        int outerEnd = in.limit();
-        in.limit(end);
+        int outerEnd = limit;
+        limit = end;
         long count = unsigned(width);
         if (FormatCode.isArray(code)) {
             arrayElements(count, depth + 1);
@@ -79,11 +85,11 @@ public final class AmqpValueCheck {
                 value(depth + 1);
             }
         }
-        if (in.hasRemaining()) {
+        if (position < limit) {
             throw new InvalidMessageException(
-                    "AMQP value is shorter than its size: offset=" + in.position() + " unused=" + in.remaining());
+                    "AMQP value is shorter than its size: offset=" + offset() + " unused=" + (limit - position));
         }
-        in.limit(outerEnd);
+        limit = outerEnd;
     }
 
     private void arrayElements(long count, int depth) throws InvalidMessageException {
@@ -100,7 +106,7 @@ public final class AmqpValueCheck {
         } else if (FormatCode.width(code) == 0) {
             chargeZeroWidth(count);
         } else {
-            in.position(endOf(count * FormatCode.width(code)));
+            position = endOf(count * FormatCode.width(code));
         }
     }
 
@@ -113,15 +119,20 @@ public final class AmqpValueCheck {
     }
 
     private long unsigned(int width) throws InvalidMessageException {
-        endOf(width);
-        return width == Byte.BYTES ? Byte.toUnsignedInt(in.get()) : Integer.toUnsignedLong(in.getInt());
+        int at = position;
+        position = endOf(width);
+        return AmqpReader.unsignedAt(in, at, width);
     }
 
     private int endOf(long length) throws InvalidMessageException {
-        if (length > in.remaining()) {
-            throw new InvalidMessageException("AMQP value is truncated: offset=" + in.position() + " length=" + length
-                    + " remaining=" + in.remaining());
+        if (length > limit - position) {
+            throw new InvalidMessageException("AMQP value is truncated: offset=" + offset() + " length=" + length
+                    + " remaining=" + (limit - position));
         }
-        return in.position() + (int) length;
+        return position + (int) length;
+    }
+
+    private int offset() {
+        return position - start;
     }
 }

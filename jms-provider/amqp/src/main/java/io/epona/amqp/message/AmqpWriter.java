@@ -2,6 +2,7 @@ package io.epona.amqp.message;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.UUID;
 import org.apache.qpid.protonj2.types.UnsignedLong;
 
@@ -21,9 +22,14 @@ final class AmqpWriter {
         out = out.capacity() > KEPT_CAPACITY ? ByteBuffer.allocate(INITIAL_CAPACITY) : out.clear();
     }
 
-    /** Moves what has been written into a new buffer, which has room for exactly this many more bytes. */
-    ByteBuffer finish(int room) {
-        ByteBuffer finished = ByteBuffer.allocate(out.position() + room).put(out.flip());
+    /** Returns what has been written, and discards it here. */
+    Payload finish() {
+        return finish(ByteBuffer.allocate(0));
+    }
+
+    /** Like {@link #finish()}, with further bytes that are not copied. */
+    Payload finish(ByteBuffer tail) {
+        Payload finished = new Payload(Arrays.copyOf(out.array(), out.position()), tail);
         clear();
         return finished;
     }

@@ -2,6 +2,7 @@ package io.epona.amqp.message;
 
 import io.epona.gateway.message.GatewayMessage;
 import io.epona.gateway.message.InvalidMessageException;
+import io.epona.gateway.message.Utf8Check;
 import io.epona.gateway.message.Values;
 import io.epona.protocol.message.SenderProperties;
 import io.epona.protocol.text.Utf8;
@@ -32,7 +33,7 @@ final class BareMessageWriter {
      *
      * @param body empty if the message has none
      */
-    byte[] finishWith(GatewayMessage message, ByteBuffer body, BodySection section) throws InvalidMessageException {
+    Payload finishWith(GatewayMessage message, ByteBuffer body, BodySection section) throws InvalidMessageException {
         writeProperties(message, section);
         // These are annotations only: a client that forwards the bare message must not pass them on.
         message.properties().keySet().removeAll(GatewayMessage.DELIVERY_PROPERTIES);
@@ -42,7 +43,7 @@ final class BareMessageWriter {
             writeMap(message.properties());
         }
         if (section == BodySection.ENCODED || section == BodySection.NONE) {
-            return out.finish(body.remaining()).put(body).array();
+            return out.finish(body);
         } else if (section == BodySection.DATA && message.bodyKind() == BodyKind.TEXT) {
             return finishWith(Section.DATA, FormatCode.BINARY8, wellFormed(body));
         }
@@ -114,6 +115,9 @@ final class BareMessageWriter {
 
     /** A JMS text may have half of a surrogate pair, which AMQP clients refuse to decode. */
     private static ByteBuffer wellFormed(ByteBuffer utf8) {
+        if (Utf8Check.isValid(utf8)) {
+            return utf8;
+        }
         String text = Utf8.decode(utf8.array(), utf8.arrayOffset() + utf8.position(), utf8.remaining());
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
@@ -127,29 +131,29 @@ final class BareMessageWriter {
         out.end(map, 2 * values.size());
     }
 
-    private byte[] finishWith(Section section, int narrowCode, ByteBuffer content) {
+    private Payload finishWith(Section section, int narrowCode, ByteBuffer content) {
         out.section(section);
         out.size(narrowCode, content.remaining());
-        return out.finish(content.remaining()).put(content).array();
+        return out.finish(content);
     }
 
-    private byte[] finishWithNull() {
+    private Payload finishWithNull() {
         out.section(Section.VALUE);
         out.value(null);
-        return out.finish(0).array();
+        return out.finish();
     }
 
-    private byte[] finishWithMap(Map<String, Object> values) {
+    private Payload finishWithMap(Map<String, Object> values) {
         out.section(Section.VALUE);
         writeMap(values);
-        return out.finish(0).array();
+        return out.finish();
     }
 
-    private byte[] finishWithList(Section section, List<Object> values) {
+    private Payload finishWithList(Section section, List<Object> values) {
         out.section(section);
         int list = out.begin(FormatCode.LIST32);
         values.forEach(out::value);
         out.end(list, values.size());
-        return out.finish(0).array();
+        return out.finish();
     }
 }

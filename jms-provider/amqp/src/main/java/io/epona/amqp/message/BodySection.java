@@ -45,10 +45,8 @@ enum BodySection {
 
     /** Anything else would be a malformed message, or give the receiver other headers. */
     private static boolean isEncodedBody(ByteBuffer body) {
-        byte[] bytes = new byte[body.remaining()];
-        body.duplicate().get(bytes);
         try {
-            return bytes.length > 0 && new MessageSections(bytes).body().remaining() == bytes.length;
+            return body.hasRemaining() && new MessageSections(body).body().remaining() == body.remaining();
         } catch (InvalidMessageException _) {
             return false;
         }

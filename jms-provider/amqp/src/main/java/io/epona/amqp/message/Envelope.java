@@ -68,24 +68,21 @@ record Envelope(int priority, int annotationCount, ByteBuffer annotations, ByteB
         return out.put(pieces.duplicate()).flip();
     }
 
-    /** The length of what {@link #restore} writes. */
-    int restoredLength() {
-        int length = 0;
-        for (ByteBuffer in = pieces.duplicate(); in.hasRemaining(); ) {
-            length += field(in).remaining() + in.getInt();
-        }
-        return length;
-    }
-
-    /** Writes the sections after the properties. */
-    void restore(ByteBuffer body, ByteBuffer out) {
+    /** Writes the sections after the properties, and returns their last run of bytes instead of writing it. */
+    ByteBuffer restore(ByteBuffer body, AmqpWriter out) {
+        ByteBuffer last = ByteBuffer.allocate(0);
         int taken = 0;
         for (ByteBuffer in = pieces.duplicate(); in.hasRemaining(); ) {
-            out.put(field(in));
+            out.raw(last);
+            last = field(in);
             int length = in.getInt();
-            out.put(body.slice(taken, length));
-            taken += length;
+            if (length > 0) {
+                out.raw(last);
+                last = body.slice(taken, length);
+                taken += length;
+            }
         }
+        return last;
     }
 
     /** Whether the pieces are well-formed, and take the whole body or, if that is a translation, none of it. */

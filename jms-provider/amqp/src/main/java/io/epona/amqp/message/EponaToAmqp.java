@@ -19,6 +19,10 @@ public final class EponaToAmqp {
     /** The index of absolute-expiry-time among the properties. */
     private static final int EXPIRY_FIELD = 8;
 
+    /** The start of all properties that matter beside an envelope: the broker's, and those about the sender. */
+    private static final String JMS_PREFIX = "JMS";
+
+    private final ScratchBuffer scratch = new ScratchBuffer();
     private final AmqpWriter out = new AmqpWriter();
     private final BareMessageWriter bareMessage = new BareMessageWriter(out);
     private final boolean hasUsers;
@@ -31,48 +35,55 @@ public final class EponaToAmqp {
     }
 
     /**
-     * Returns the encoded sections.
+     * Returns the encoded sections, which refer to the message.
      *
      * @param deliveryCount 1 for the first delivery
      * @throws InvalidMessageException if the stored message is malformed
      */
-    public byte[] convert(byte[] message, int deliveryCount, long nowMs) throws InvalidMessageException {
-        GatewayMessage decoded = GatewayMessage.decode(message);
+    public Payload convert(byte[] message, int deliveryCount, long nowMs) throws InvalidMessageException {
+        GatewayMessage decoded = GatewayMessage.decodeBesideEnvelope(message, JMS_PREFIX);
         ByteBuffer body = Objects.requireNonNullElseGet(decoded.body(), () -> ByteBuffer.allocate(0));
         ByteBuffer encodedEnvelope = decoded.envelope();
         Envelope envelope = encodedEnvelope == null ? null : Envelope.decode(encodedEnvelope, body.remaining());
+        if (envelope == null) {
+            return translate(
+                    encodedEnvelope == null ? decoded : GatewayMessage.decode(message), body, deliveryCount, nowMs);
+        }
         boolean isStamped = verifiesSenders || decoded.properties().containsKey(SenderProperties.STAMP);
-        if (envelope == null || !isStamped && !hasUsers) {
-            return write(decoded, body, envelope, deliveryCount, nowMs);
+        if (!isStamped && !hasUsers) {
+            return restore(decoded, body, envelope, deliveryCount, nowMs);
         }
         try {
             String user = decoded.properties().get(SenderProperties.USER_ID) instanceof String name ? name : null;
-            byte[] payload = write(decoded, body, envelope, deliveryCount, nowMs);
-            return isStamped || SenderFields.namesAnother(payload, user)
-                    ? SenderFields.replace(payload, user, out)
+            Payload payload = restore(decoded, body, envelope, deliveryCount, nowMs);
+            MessageSections sections = new MessageSections(payload.join(scratch.take(payload.length())));
+            return isStamped || SenderFields.namesAnother(sections, user)
+                    ? SenderFields.replace(sections, user, out)
                     : payload;
         } catch (InvalidMessageException _) {
             // The gateway has not written this envelope, and a receiver might find another sender in it.
-            return write(decoded, body, null, deliveryCount, nowMs);
+            return translate(GatewayMessage.decode(message), body, deliveryCount, nowMs);
         }
     }
 
-    /** @param envelope null to convert the message */
-    private byte[] write(GatewayMessage decoded, ByteBuffer body, Envelope envelope, int deliveryCount, long nowMs)
+    private Payload translate(GatewayMessage decoded, ByteBuffer body, int deliveryCount, long nowMs)
             throws InvalidMessageException {
         out.clear();
-        writeHeader(decoded, envelope == null ? decoded.priority() : envelope.priority(), deliveryCount, nowMs);
-        BodySection section = envelope == null ? BodySection.takeFrom(decoded, body) : BodySection.DEFAULT;
-        writeAnnotations(decoded, envelope, section);
-        if (envelope == null) {
-            return bareMessage.finishWith(decoded, body, section);
-        }
+        writeHeader(decoded, decoded.priority(), deliveryCount, nowMs);
+        BodySection section = BodySection.takeFrom(decoded, body);
+        writeAnnotations(decoded, null, section);
+        return bareMessage.finishWith(decoded, body, section);
+    }
+
+    private Payload restore(GatewayMessage decoded, ByteBuffer body, Envelope envelope, int deliveryCount, long nowMs)
+            throws InvalidMessageException {
+        out.clear();
+        writeHeader(decoded, envelope.priority(), deliveryCount, nowMs);
+        writeAnnotations(decoded, envelope, BodySection.DEFAULT);
         if (decoded.expirationMs() != 0 || !tryWriteWithoutExpiry(envelope.properties())) {
             out.raw(envelope.properties());
         }
-        ByteBuffer payload = out.finish(envelope.restoredLength());
-        envelope.restore(body, payload);
-        return payload.array();
+        return out.finish(envelope.restore(body, out));
     }
 
     private void writeHeader(GatewayMessage message, int priority, int deliveryCount, long nowMs) {

@@ -2,8 +2,12 @@ package io.epona.amqp.message;
 
 import io.epona.gateway.message.InvalidMessageException;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.message.TypedValue;
 import io.epona.protocol.text.Utf8;
+import io.epona.protocol.wire.ValueKind;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,6 +19,8 @@ import org.apache.qpid.protonj2.types.UnsignedLong;
 final class JmsValues {
     /** A longer binary property is of no use to a selector, and would triple in size. */
     private static final int MAX_BINARY_PROPERTY_LENGTH = 1024;
+
+    private static final byte[] NO_NAME = {};
 
     private JmsValues() {}
 
@@ -35,40 +41,57 @@ final class JmsValues {
         }
     }
 
-    /** The body of a map message, or null if the map is not that simple. */
-    static Map<String, Object> toMap(ByteBuffer map) {
+    /** The values of a map message, or null if the map is not that simple. A repeated name has its last value. */
+    static List<TypedValue> toMap(ByteBuffer map) {
         AmqpReader in = new AmqpReader(map);
         int count = in.enter() / 2;
         if (count > Protocol.MAX_GROUP_COUNT) {
             return null;
         }
-        Map<String, Object> values = new LinkedHashMap<>();
+        Map<String, TypedValue> values = LinkedHashMap.newLinkedHashMap(count);
         for (int i = 0; i < count; i++) {
-            Object key = in.scalar();
-            Object value = toBodyValue(in.scalar());
-            if (!(key instanceof String name) || !isName(name) || value == AmqpReader.UNSUPPORTED) {
+            byte[] name = nextName(in);
+            TypedValue value = name.length == 0 || name.length > Protocol.MAX_TEXT_LENGTH ? null : nextValue(name, in);
+            if (value == null) {
                 return null;
             }
-            values.put(name, value);
+            values.put(new String(name, StandardCharsets.ISO_8859_1), value);
         }
-        return values;
+        return new ArrayList<>(values.values());
+    }
+
+    /** Empty unless the key is text. A char that a Character cannot hold counts as that. */
+    private static byte[] nextName(AmqpReader in) {
+        if (FormatCode.isText(in.peek())) {
+            return in.utf8();
+        }
+        return in.scalar() instanceof String name ? Utf8.encode(name) : NO_NAME;
     }
 
     /** Adds a list to the body of a stream message, and returns false if it is not that simple. */
-    static boolean addElements(ByteBuffer list, List<Object> values) {
+    static boolean addElements(ByteBuffer list, List<TypedValue> values) {
         AmqpReader in = new AmqpReader(list);
         int count = in.enter();
         if (count > Protocol.MAX_GROUP_COUNT - values.size()) {
             return false;
         }
         for (int i = 0; i < count; i++) {
-            Object value = toBodyValue(in.scalar());
-            if (value == AmqpReader.UNSUPPORTED) {
+            TypedValue value = nextValue(NO_NAME, in);
+            if (value == null) {
                 return false;
             }
             values.add(value);
         }
         return true;
+    }
+
+    /** Reads a value of a body; null if JMS cannot represent it. */
+    private static TypedValue nextValue(byte[] name, AmqpReader in) {
+        if (FormatCode.isText(in.peek())) {
+            return new TypedValue(name, ValueKind.TEXT, 0, in.utf8());
+        }
+        Object value = toBodyValue(in.scalar());
+        return value == AmqpReader.UNSUPPORTED ? null : TypedValue.of(name, value);
     }
 
     private static boolean isName(String name) {

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 final class MessageSections {
     private static final ByteBuffer NULL = ByteBuffer.wrap(new byte[] {FormatCode.NULL});
 
-    private final byte[] payload;
+    private final ByteBuffer payload;
     private ByteBuffer header = NULL;
     private ByteBuffer annotations = NULL;
     private ByteBuffer properties = NULL;
@@ -18,11 +18,10 @@ final class MessageSections {
     private int bodyEnd;
 
     /** @throws InvalidMessageException unless the payload is well-formed sections in their order */
-    MessageSections(byte[] payload) throws InvalidMessageException {
-        this.payload = payload;
-        ByteBuffer values = ByteBuffer.wrap(payload);
-        AmqpValueCheck.check(values);
-        AmqpReader in = new AmqpReader(values);
+    MessageSections(ByteBuffer payload) throws InvalidMessageException {
+        this.payload = payload.slice();
+        AmqpValueCheck.check(payload);
+        AmqpReader in = new AmqpReader(payload);
         Section previous = null;
         while (in.hasRemaining()) {
             Section section = Section.read(in);
@@ -68,7 +67,7 @@ final class MessageSections {
 
     /** The body and the footer. */
     ByteBuffer fromBody() {
-        return range(bodyStart, payload.length);
+        return range(bodyStart, payload.limit());
     }
 
     /** The map of application properties. */
@@ -88,7 +87,7 @@ final class MessageSections {
 
     /** The sections after the properties, including the footer. */
     ByteBuffer afterProperties() {
-        return range(propertiesEnd, payload.length);
+        return range(propertiesEnd, payload.limit());
     }
 
     /** A copy of the message without an application property. */
@@ -109,11 +108,10 @@ final class MessageSections {
             }
         }
         out.end(map, count);
-        ByteBuffer rest = fromBody();
-        return new MessageSections(out.finish(rest.remaining()).put(rest).array());
+        return new MessageSections(out.finish(fromBody()).join());
     }
 
     private ByteBuffer range(int start, int end) {
-        return ByteBuffer.wrap(payload, start, end - start);
+        return payload.slice(start, end - start);
     }
 }

@@ -33,10 +33,9 @@ final class SenderFields {
      * Whether a receiver could find another sender in a payload than the one that the core has checked.
      *
      * @param user null for none
-     * @throws InvalidMessageException as {@link #replace} does
+     * @throws InvalidMessageException if user-id has the wrong type
      */
-    static boolean namesAnother(byte[] payload, String user) throws InvalidMessageException {
-        MessageSections sections = new MessageSections(payload);
+    static boolean namesAnother(MessageSections sections, String user) throws InvalidMessageException {
         ListFields fields = sections.properties();
         fields.next();
         byte[] userId = fields.next("user-id", byte[].class);
@@ -63,10 +62,8 @@ final class SenderFields {
      * Copies a payload, with user-id as its only statement about the sender.
      *
      * @param user null for none
-     * @throws InvalidMessageException if the payload is not a valid message, which a sender's own envelope can cause
      */
-    static byte[] replace(byte[] payload, String user, AmqpWriter out) throws InvalidMessageException {
-        MessageSections sections = new MessageSections(payload);
+    static Payload replace(MessageSections sections, String user, AmqpWriter out) {
         out.clear();
         out.raw(sections.beforeProperties());
         if (user != null || sections.propertiesSection().hasRemaining()) {
@@ -74,7 +71,7 @@ final class SenderFields {
         }
         writeApplicationProperties(sections.applicationProperties(), out);
         ByteBuffer rest = sections.fromBody();
-        return out.finish(rest.remaining()).put(rest).array();
+        return out.finish(ByteBuffer.allocate(rest.remaining()).put(rest).flip());
     }
 
     private static void writeProperties(ByteBuffer fields, String user, AmqpWriter out) {

@@ -4,6 +4,7 @@ import io.epona.gateway.message.Address;
 import io.epona.gateway.message.GatewayMessage;
 import io.epona.gateway.message.InvalidMessageException;
 import io.epona.protocol.wire.DestinationKind;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -72,7 +73,7 @@ final class AmqpBytes {
     }
 
     static byte[] store(byte[] payload) throws InvalidMessageException {
-        return new AmqpToEpona(false).convert(payload, ORDERS, NOW_MS);
+        return new AmqpToEpona(false).convert(ByteBuffer.wrap(payload), ORDERS, NOW_MS);
     }
 
     /** What JMS sees of these sections. */
@@ -81,6 +82,6 @@ final class AmqpBytes {
     }
 
     static byte[] deliver(byte[] stored) throws InvalidMessageException {
-        return new EponaToAmqp(false, false).convert(stored, 1, NOW_MS);
+        return new EponaToAmqp(false, false).convert(stored, 1, NOW_MS).join().array();
     }
 }

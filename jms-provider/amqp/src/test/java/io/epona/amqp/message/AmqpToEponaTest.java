@@ -6,6 +6,7 @@ import static io.epona.amqp.message.AmqpBytes.encode;
 import static io.epona.amqp.message.AmqpBytes.hex;
 import static io.epona.amqp.message.AmqpBytes.store;
 import static io.epona.amqp.message.AmqpBytes.stored;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -16,10 +17,12 @@ import io.epona.gateway.message.Address;
 import io.epona.gateway.message.GatewayMessage;
 import io.epona.gateway.message.InvalidMessageException;
 import io.epona.gateway.message.Values;
+import io.epona.protocol.message.TypedValue;
 import io.epona.protocol.wire.BodyKind;
 import io.epona.protocol.wire.DestinationKind;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Date;
 import java.util.LinkedHashMap;
@@ -111,12 +114,36 @@ class AmqpToEponaTest {
     }
 
     @Test
+    void shouldKeepTheLastValueOfARepeatedNameAndRepairMalformedText() throws Exception {
+        ByteBuffer body = GatewayMessage.decode(
+                        AmqpBytes.store(AmqpBytes.hex("005377 c1 11 06 a10161 41 a101ff a10278c3 a30161 5409")))
+                .body();
+
+        assertArrayEquals(
+                TypedValue.encodeAll(List.of(TypedValue.of("a", 9), TypedValue.of("\uFFFD", "x\uFFFD"))),
+                Arrays.copyOfRange(body.array(), body.arrayOffset(), body.arrayOffset() + body.limit()));
+    }
+
+    @Test
+    void shouldReadNothingBeyondThePayloadInAReusedArray() {
+        byte[] array = encode(new AmqpValue<>("text of an earlier message"));
+
+        for (int length = 1; length < array.length; length++) {
+            ByteBuffer payload = ByteBuffer.wrap(array, 0, length);
+            assertThrows(
+                    InvalidMessageException.class,
+                    () -> new AmqpToEpona(false).convert(payload, AmqpBytes.ORDERS, NOW_MS));
+        }
+    }
+
+    @Test
     void shouldRouteByTheAddressOnTheAnonymousRelay() throws Exception {
         AmqpToEpona converter = new AmqpToEpona(false);
         Properties to = new Properties().setTo("prices");
 
-        byte[] typed = converter.convert(encode(annotation("x-opt-jms-dest", (byte) 1), to), null, NOW_MS);
-        byte[] untyped = converter.convert(encode(to), null, NOW_MS);
+        byte[] typed =
+                converter.convert(ByteBuffer.wrap(encode(annotation("x-opt-jms-dest", (byte) 1), to)), null, NOW_MS);
+        byte[] untyped = converter.convert(ByteBuffer.wrap(encode(to)), null, NOW_MS);
 
         assertEquals(
                 new Address(DestinationKind.TOPIC, "prices"),
@@ -124,7 +151,9 @@ class AmqpToEponaTest {
         assertEquals(
                 new Address(DestinationKind.NONE, "prices"),
                 GatewayMessage.decode(untyped).destination());
-        assertThrows(InvalidMessageException.class, () -> converter.convert(encode(new Properties()), null, NOW_MS));
+        assertThrows(
+                InvalidMessageException.class,
+                () -> converter.convert(ByteBuffer.wrap(encode(new Properties())), null, NOW_MS));
     }
 
     @Test

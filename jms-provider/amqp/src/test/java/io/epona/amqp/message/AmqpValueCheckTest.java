@@ -88,7 +88,7 @@ class AmqpValueCheckTest {
 
     @Test
     void shouldCheckOnlyTheFirstValueAndLeaveTheBufferAlone() throws Exception {
-        ByteBuffer buffer = ByteBuffer.allocateDirect(16).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer buffer = ByteBuffer.allocate(20).slice(4, 16).order(ByteOrder.LITTLE_ENDIAN);
         buffer.put(hex("ff 00 5310 d0 00000005 00000001 40 ff")).flip().position(1);
 
         assertEquals(13, AmqpValueCheck.checkFirst(buffer));

@@ -19,7 +19,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.gateway.message.GatewayMessage;
 import io.epona.gateway.message.InvalidMessageException;
-import io.epona.gateway.message.Values;
+import io.epona.protocol.message.TypedValue;
 import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.BodyKind;
 import java.nio.ByteBuffer;
@@ -110,7 +110,10 @@ class EponaToAmqpTest {
                 new DeliveryAnnotations(Map.of(Symbol.valueOf("x-opt-hop"), 1)),
                 annotation("x-opt-trace", List.of(1, 2))));
 
-        byte[] delivered = new EponaToAmqp(false, false).convert(stored, 3, NOW_MS + 200);
+        byte[] delivered = new EponaToAmqp(false, false)
+                .convert(stored, 3, NOW_MS + 200)
+                .join()
+                .array();
 
         Header header = section(delivered, Header.class);
         assertEquals(
@@ -194,13 +197,16 @@ class EponaToAmqpTest {
         EponaToAmqp converter = new EponaToAmqp(false, false);
         byte[] plain = jmsMessage().encode();
         byte[] longMap = jmsMessage()
-                .body(BodyKind.MAP, ByteBuffer.wrap(Values.encode(Map.of("k", new byte[100_000]))))
+                .body(
+                        BodyKind.MAP,
+                        ByteBuffer.wrap(TypedValue.encodeAll(List.of(TypedValue.of("k", new byte[100_000])))))
                 .encode();
 
-        assertTrue(converter.convert(longMap, 1, NOW_MS).length > 100_000);
+        assertTrue(converter.convert(longMap, 1, NOW_MS).length() > 100_000);
         longMap[longMap.length - 100_001] = -1;
         assertThrows(InvalidMessageException.class, () -> converter.convert(longMap, 1, NOW_MS));
 
-        assertArrayEquals(deliver(plain), converter.convert(plain, 1, NOW_MS));
+        assertArrayEquals(
+                deliver(plain), converter.convert(plain, 1, NOW_MS).join().array());
     }
 }

@@ -85,9 +85,9 @@ class MessageFuzzTest {
         }
         assertNotNull(
                 new JmsMessageDecoder().decode(stored, 0, stored.length, 1).getPropertyNames());
-        assertNotNull(new MessageSections(deliver(stored)));
-        assertNotNull(new MessageSections(
-                deliver(GatewayMessage.decode(stored).envelope(null).encode())));
+        assertNotNull(new MessageSections(ByteBuffer.wrap(deliver(stored))));
+        assertNotNull(new MessageSections(ByteBuffer.wrap(
+                deliver(GatewayMessage.decode(stored).envelope(null).encode()))));
         return true;
     }
 

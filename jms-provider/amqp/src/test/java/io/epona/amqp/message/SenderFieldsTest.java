@@ -40,7 +40,7 @@ class SenderFieldsTest {
     }
 
     private static Map<String, Object> projected(byte[] payload) throws InvalidMessageException {
-        return GatewayMessage.decode(new AmqpToEpona(true).convert(payload, ORDERS, NOW_MS))
+        return GatewayMessage.decode(new AmqpToEpona(true).convert(ByteBuffer.wrap(payload), ORDERS, NOW_MS))
                 .properties();
     }
 
@@ -48,7 +48,10 @@ class SenderFieldsTest {
     private static byte[] deliver(GatewayMessage message, String user) throws InvalidMessageException {
         message.properties().compute(USER_ID, (_, _) -> user);
         message.properties().compute(STAMP, (_, _) -> user);
-        return new EponaToAmqp(true, true).convert(message.encode(), 1, NOW_MS);
+        return new EponaToAmqp(true, true)
+                .convert(message.encode(), 1, NOW_MS)
+                .join()
+                .array();
     }
 
     @Test
@@ -95,14 +98,21 @@ class SenderFieldsTest {
         EponaToAmqp withLogins = new EponaToAmqp(true, false);
         byte[] honest = AmqpBytes.stored(userId("alice"), claim("alice"), BODY).encode();
         assertArrayEquals(
-                new EponaToAmqp(false, false).convert(honest, 1, NOW_MS), withLogins.convert(honest, 1, NOW_MS));
+                new EponaToAmqp(false, false).convert(honest, 1, NOW_MS).join().array(),
+                withLogins.convert(honest, 1, NOW_MS).join().array());
 
         for (GatewayMessage hiding : List.of(
                 AmqpBytes.stored(userId("root"), BODY),
                 AmqpBytes.stored(claim("root"), BODY),
                 AmqpBytes.stored(claim(List.of("root")), BODY))) {
             hiding.properties().remove(USER_ID);
-            assertFalse(new String(withLogins.convert(hiding.encode(), 1, NOW_MS), ISO_8859_1).contains("root"));
+            assertFalse(new String(
+                            withLogins
+                                    .convert(hiding.encode(), 1, NOW_MS)
+                                    .join()
+                                    .array(),
+                            ISO_8859_1)
+                    .contains("root"));
         }
     }
 

@@ -64,7 +64,16 @@ public final class GatewayMessage {
      * @throws InvalidMessageException if the bytes are malformed
      */
     public static GatewayMessage decode(byte[] encoded) throws InvalidMessageException {
-        return GatewayMessageDecoder.decode(encoded);
+        return GatewayMessageDecoder.decode(encoded, "");
+    }
+
+    /**
+     * Like {@link #decode}, for the protocol whose envelope repeats the sender's properties. If the message has an
+     * envelope, the properties whose names lack this ASCII prefix are left out.
+     */
+    public static GatewayMessage decodeBesideEnvelope(byte[] encoded, String propertyPrefix)
+            throws InvalidMessageException {
+        return GatewayMessageDecoder.decode(encoded, propertyPrefix);
     }
 
     /**

@@ -15,7 +15,8 @@ import java.nio.ByteOrder;
 final class GatewayMessageDecoder {
     private GatewayMessageDecoder() {}
 
-    static GatewayMessage decode(byte[] encoded) throws InvalidMessageException {
+    /** @param propertyPrefix selects the properties of a message that has an envelope */
+    static GatewayMessage decode(byte[] encoded, String propertyPrefix) throws InvalidMessageException {
         NioBuffer view = new NioBuffer();
         view.wrap(encoded);
         EncodedMessage in = new EncodedMessage();
@@ -41,9 +42,19 @@ final class GatewayMessageDecoder {
             message.correlationId(text(in, MessagePart.CORRELATION_ID));
         }
         ByteBuffer properties = slice(in, MessagePart.PROPERTIES);
-        message.properties(Values.decodeMap(properties)).envelope(properties.hasRemaining() ? properties : null);
+        if (!propertyPrefix.isEmpty() && hasEnvelope(properties.duplicate())) {
+            message.properties(Values.decodeMap(properties, propertyPrefix));
+        } else {
+            message.properties(Values.decodeMap(properties));
+        }
+        message.envelope(properties.hasRemaining() ? properties : null);
         ByteBuffer body = in.isCompressed() ? decompress(slice(in, MessagePart.BODY)) : slice(in, MessagePart.BODY);
         return message.body(BodyKind.get((short) in.bodyKind()), in.has(MessagePart.BODY) ? body : null);
+    }
+
+    private static boolean hasEnvelope(ByteBuffer properties) throws InvalidMessageException {
+        Values.check(properties);
+        return properties.hasRemaining();
     }
 
     private static Address address(EncodedMessage in, int kind, MessagePart part) {

@@ -11,24 +11,27 @@ import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.BodyKind;
 import io.epona.protocol.wire.DestinationKind;
 import java.nio.ByteBuffer;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
  * Validates and encodes a message. The core ends the connection for a malformed one, so none may get past this class.
  */
 final class GatewayMessageEncoder {
-    /** Enough for the headers and properties of most messages. */
-    private static final int INITIAL_LENGTH = 512;
+    // Enough for the headers of most messages, and for most properties.
+    private static final int HEADERS_LENGTH = 256;
+    private static final int PROPERTY_LENGTH = 64;
 
     private GatewayMessageEncoder() {}
 
     static byte[] encode(GatewayMessage message) throws InvalidMessageException {
         try {
+            ByteBuffer envelope = orEmpty(message.envelope());
+            int capacity =
+                    HEADERS_LENGTH + PROPERTY_LENGTH * message.properties().size() + envelope.remaining();
             MessageWriter out =
-                    new MessageWriter().begin(NioBuffer.growable(INITIAL_LENGTH), 0, Protocol.HIGHEST_MESSAGE_LIMIT);
+                    new MessageWriter().begin(NioBuffer.growable(capacity), 0, Protocol.HIGHEST_MESSAGE_LIMIT);
             putHeaders(out, message);
-            putProperties(out, storedProperties(message.properties()), orEmpty(message.envelope()));
+            putProperties(out, message.properties(), envelope);
             byte[] encoded = out.finishInArray(checkedBody(message));
             out.requireSendable(encoded.length);
             return encoded;
@@ -71,12 +74,23 @@ final class GatewayMessageEncoder {
 
     private static void putProperties(MessageWriter out, Map<String, Object> properties, ByteBuffer envelope)
             throws InvalidMessageException {
+        int count = properties.size();
+        for (String name : GatewayMessage.DELIVERY_PROPERTIES) {
+            count -= properties.containsKey(name) ? 1 : 0;
+        }
         // An envelope follows the values, so it needs them even if there are none.
-        if (properties.isEmpty() && !envelope.hasRemaining()) {
+        if (count == 0 && !envelope.hasRemaining()) {
             return;
         }
-        out.beginValues(MessagePart.PROPERTIES, properties.size());
-        properties.forEach((name, value) -> out.putValue(Utf8.encode(name), value));
+        out.beginValues(MessagePart.PROPERTIES, count);
+        for (Map.Entry<String, Object> property : properties.entrySet()) {
+            String name = property.getKey();
+            if (name == null || name.isEmpty()) {
+                throw new InvalidMessageException("property has no name: name=" + name);
+            } else if (count == properties.size() || !GatewayMessage.DELIVERY_PROPERTIES.contains(name)) {
+                out.putValue(Utf8.encode(name), typed(name, property.getValue()));
+            }
+        }
         out.putEnvelope(envelope.array(), envelope.arrayOffset() + envelope.position(), envelope.remaining())
                 .endValues()
                 .durability(durabilityOf(properties.get(Durability.PROPERTY)))
@@ -90,22 +104,6 @@ final class GatewayMessageEncoder {
         return Durability.named(label.toString())
                 .orElseThrow(() -> new InvalidMessageException("unknown durability: property=" + Durability.PROPERTY
                         + " value=" + excerpt(label) + " allowed=" + Durability.labels()));
-    }
-
-    private static Map<String, Object> storedProperties(Map<String, Object> properties) throws InvalidMessageException {
-        if (properties.isEmpty()) {
-            return properties;
-        }
-        Map<String, Object> stored = new LinkedHashMap<>();
-        for (Map.Entry<String, Object> property : properties.entrySet()) {
-            String name = property.getKey();
-            if (name == null || name.isEmpty()) {
-                throw new InvalidMessageException("property has no name: name=" + name);
-            } else if (!GatewayMessage.DELIVERY_PROPERTIES.contains(name)) {
-                stored.put(name, typed(name, property.getValue()));
-            }
-        }
-        return stored;
     }
 
     /** Gives the properties of a group the types that JMS prescribes. */
@@ -131,7 +129,7 @@ final class GatewayMessageEncoder {
             throw new InvalidMessageException(
                     "body does not match its kind: kind=" + kind + " length=" + body.remaining());
         } else if (kind == BodyKind.MAP || kind == BodyKind.STREAM) {
-            Values.decodeList(body.slice());
+            Values.check(body.slice());
         }
         return switch (kind) {
             case BYTES, MAP, STREAM -> body;

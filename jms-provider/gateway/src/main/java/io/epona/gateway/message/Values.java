@@ -2,71 +2,74 @@ package io.epona.gateway.message;
 
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.message.MalformedMessageException;
-import io.epona.protocol.message.TypedValue;
-import io.epona.protocol.message.UnencodableMessageException;
 import io.epona.protocol.message.ValueReader;
+import io.epona.protocol.wire.ValueKind;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
- * Converts between collections and the encoded body of a map or stream message, or encoded properties. A
- * value is null, a Boolean, Byte, Short, Character, Integer, Long, Float, Double, String or byte array.
+ * Decodes the body of a map or stream message, or encoded properties, into collections. A value is null, a Boolean,
+ * Byte, Short, Character, Integer, Long, Float, Double, String or byte array.
  */
 public final class Values {
     private Values() {}
 
-    /** Encodes properties, or the body of a map message. */
-    public static byte[] encode(Map<String, ?> named) throws InvalidMessageException {
-        return encode(named.keySet(), named.values());
-    }
-
-    /** Encodes the body of a stream message. */
-    public static byte[] encode(List<?> unnamed) throws InvalidMessageException {
-        return encode(Collections.nCopies(unnamed.size(), ""), unnamed);
-    }
-
     /** Decodes named values from a heap buffer, and moves its position past them. An empty buffer has none. */
     public static Map<String, Object> decodeMap(ByteBuffer encoded) throws InvalidMessageException {
+        return decodeMap(encoded, "");
+    }
+
+    /** Decodes only the values whose names start with an ASCII prefix. */
+    static Map<String, Object> decodeMap(ByteBuffer encoded, String prefix) throws InvalidMessageException {
         Map<String, Object> values = new LinkedHashMap<>();
-        decode(encoded, values::put);
+        forEach(encoded, reader -> {
+            if (hasPrefix(reader, prefix)) {
+                values.put(reader.name(), reader.value());
+            }
+        });
         return values;
     }
 
-    /** As {@link #decodeMap}, for the body of a stream message. */
+    private static boolean hasPrefix(ValueReader reader, String prefix) {
+        for (int i = 0; i < prefix.length(); i++) {
+            if (i == reader.nameLength() || reader.buffer().getByte(reader.nameOffset() + i) != prefix.charAt(i)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** As {@link #decodeMap(ByteBuffer)}, for the body of a stream message. */
     public static List<Object> decodeList(ByteBuffer encoded) throws InvalidMessageException {
         List<Object> values = new ArrayList<>();
-        decode(encoded, (_, value) -> values.add(value));
+        forEach(encoded, reader -> values.add(reader.value()));
         return values;
     }
 
-    private static byte[] encode(Collection<String> names, Collection<?> values) throws InvalidMessageException {
-        try {
-            List<TypedValue> typed = new ArrayList<>(values.size());
-            Iterator<String> name = names.iterator();
-            for (Object value : values) {
-                typed.add(TypedValue.of(Objects.requireNonNullElse(name.next(), ""), value));
+    /** Moves the position past the values, and throws as decoding them would. */
+    static void check(ByteBuffer encoded) throws InvalidMessageException {
+        forEach(encoded, reader -> {
+            if (reader.kind() == ValueKind.NULL_VAL) {
+                // Throws, and names the unknown kind.
+                reader.value();
             }
-            return TypedValue.encodeAll(typed);
-        } catch (UnencodableMessageException e) {
-            throw new InvalidMessageException(e.getMessage());
-        }
+        });
     }
 
-    private static void decode(ByteBuffer encoded, BiConsumer<String, Object> target) throws InvalidMessageException {
+    private static void forEach(ByteBuffer encoded, Consumer<ValueReader> action) throws InvalidMessageException {
+        if (!encoded.hasRemaining()) {
+            return;
+        }
         NioBuffer view = new NioBuffer();
         view.wrap(encoded);
         try {
             ValueReader reader = new ValueReader().wrap(view, encoded.position(), encoded.remaining());
             while (reader.next()) {
-                target.accept(reader.name(), reader.value());
+                action.accept(reader);
             }
             encoded.position(reader.position());
         } catch (MalformedMessageException e) {

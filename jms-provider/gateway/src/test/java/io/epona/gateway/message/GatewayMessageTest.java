@@ -15,6 +15,7 @@ import io.epona.jms.message.JmsMessageDecoder;
 import io.epona.jms.message.JmsMessageEncoder;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.compression.MessageCompression;
+import io.epona.protocol.message.TypedValue;
 import io.epona.protocol.wire.BodyKind;
 import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.DeliveryMode;
@@ -88,8 +89,7 @@ class GatewayMessageTest {
                 List.of(1L, 2L, 3L), List.of(decoded.timestampMs(), decoded.expirationMs(), decoded.deliveryTimeMs()));
         assertEquals(-5f, body.get("v7"));
         assertArrayEquals(
-                expected,
-                decoded.body(BodyKind.MAP, ByteBuffer.wrap(Values.encode(body))).encode());
+                expected, decoded.body(BodyKind.MAP, encodeValues(body)).encode());
     }
 
     @Test
@@ -170,9 +170,15 @@ class GatewayMessageTest {
                 problem(message().type("t".repeat(65_535))));
         assertEquals(
                 65_534,
-                Values.decodeList(ByteBuffer.wrap(Values.encode(Collections.nCopies(65_534, 1))))
+                Values.decodeList(ByteBuffer.wrap(
+                                TypedValue.encodeAll(Collections.nCopies(65_534, TypedValue.of("", 1)))))
                         .size());
-        assertThrows(InvalidMessageException.class, () -> Values.encode(Collections.nCopies(65_535, 1)));
+    }
+
+    private static ByteBuffer encodeValues(Map<String, Object> values) {
+        return ByteBuffer.wrap(TypedValue.encodeAll(values.entrySet().stream()
+                .map(entry -> TypedValue.of(entry.getKey(), entry.getValue()))
+                .toList()));
     }
 
     @Test

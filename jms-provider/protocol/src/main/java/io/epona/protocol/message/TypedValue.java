@@ -21,13 +21,18 @@ public record TypedValue(byte[] name, ValueKind kind, long bits, byte[] content)
 
     /** @throws UnencodableMessageException if {@link TypedValueCodec} does not support the value's class */
     public static TypedValue of(String name, Object value) {
+        return of(Utf8.encode(name), value);
+    }
+
+    /** Like {@link #of(String, Object)}, for a name in UTF-8. */
+    public static TypedValue of(byte[] name, Object value) {
         ValueKind kind = TypedValueCodec.requireKindOf(value);
         byte[] content = switch (kind) {
             case TEXT -> Utf8.encode((String) value);
             case BYTES -> (byte[]) value;
             default -> FieldWriter.NOTHING;
         };
-        return new TypedValue(Utf8.encode(name), kind, TypedValueCodec.bitsOf(kind, value), content);
+        return new TypedValue(name, kind, TypedValueCodec.bitsOf(kind, value), content);
     }
 
     /** Decodes untrusted bytes into a new list. Returns null if they are malformed, as from a faulty client. */

@@ -1,46 +1,66 @@
 package io.epona.stomp.frame;
 
+import io.epona.gateway.message.Utf8Check;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
-import io.epona.shaded.io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /** Builds one frame for a client. */
 public final class FrameEncoder {
+    private static final ByteBuffer NO_BODY = ByteBuffer.allocate(0);
+
     private final StompVersion version;
-    private final StringBuilder head = new StringBuilder(256);
-    private ByteBuffer body = ByteBuffer.allocate(0);
+    private byte[] head = new byte[384];
+    private int headLength;
+    private ByteBuffer body = NO_BODY;
 
     /** @param version decides how headers are escaped */
     public FrameEncoder(String command, StompVersion version) {
         this.version = version;
-        head.append(command).append('\n');
+        append(command, '\n');
     }
 
     /** Adds a header, unless its value is null. */
     public FrameEncoder header(String name, Object value) {
         if (value != null) {
-            version.escape(name, true, head);
-            version.escape(value.toString(), false, head.append(':'));
-            head.append('\n');
+            append(name, ':');
+            append(value.toString(), '\n');
         }
         return this;
     }
 
-    /** Sets the body. The caller adds {@code content-length}, which a body with a NUL needs. */
+    private void append(String text, char end) {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        int longest = headLength + 2 * bytes.length + 1;
+        if (longest > head.length) {
+            head = Arrays.copyOf(head, Math.max(longest, 2 * head.length));
+        }
+        headLength = version.escape(bytes, end == ':', head, headLength);
+        head[headLength++] = (byte) end;
+    }
+
+    /** Sets the body, from a heap buffer. The caller adds {@code content-length}, which a body with a NUL needs. */
     public FrameEncoder body(ByteBuffer content) {
         body = content;
         return this;
     }
 
-    /** Returns the frame, which the caller releases. */
-    public ByteBuf encode(ByteBufAllocator allocator) {
-        byte[] headBytes = head.toString().getBytes(StandardCharsets.UTF_8);
-        return allocator
-                .ioBuffer(headBytes.length + body.remaining() + 2)
-                .writeBytes(headBytes)
+    /** The length of the whole frame, in bytes. */
+    public int length() {
+        return headLength + body.remaining() + 2;
+    }
+
+    /** Whether the frame is UTF-8, as its headers always are. */
+    public boolean isText() {
+        return Utf8Check.isValid(body);
+    }
+
+    /** Appends the frame to a buffer, and returns that. */
+    public ByteBuf writeTo(ByteBuf out) {
+        return out.writeBytes(head, 0, headLength)
                 .writeByte('\n')
-                .writeBytes(body.slice())
+                .writeBytes(body.array(), body.arrayOffset() + body.position(), body.remaining())
                 .writeByte(0);
     }
 }

@@ -1,16 +1,16 @@
 package io.epona.stomp.frame;
 
+import io.epona.gateway.message.Utf8Check;
 import io.epona.protocol.ErrorCode;
-import io.epona.shaded.io.netty.buffer.ByteBuf;
-import io.epona.shaded.io.netty.buffer.ByteBufUtil;
-import io.epona.shaded.io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Splits a client's bytes into frames. It buffers only what has arrived, whatever length a frame announces, and scans
- * no byte twice. It must not be used after it has thrown {@link StompException}. Not thread-safe.
+ * Splits a client's bytes into frames. It buffers at most twice what has arrived, whatever length a frame announces,
+ * and scans no byte twice. It must not be used after it has thrown {@link StompException}. Not thread-safe.
  */
 public final class FrameReader {
     /** The limit of a frame's command and headers, with their line ends and the empty line, in bytes. */
@@ -19,9 +19,17 @@ public final class FrameReader {
     public static final int MAX_HEADERS = 1_000;
 
     private static final int MAX_BODY_BEFORE_LOGIN = 1_024;
-    private static final byte[] NO_BODY = {};
 
-    private ByteBuf input = Unpooled.EMPTY_BUFFER;
+    /** The most by which a buffer exceeds what has arrived. */
+    private static final int MAX_GROWTH = 4 * 1024 * 1024;
+
+    private static final byte[] NOTHING = {};
+
+    // The unread bytes are those from start to end.
+    private byte[] input = NOTHING;
+    private int start;
+    private int end;
+
     private StompVersion version = StompVersion.V1_0;
     private int maxBodyLength = MAX_BODY_BEFORE_LOGIN;
     /** How many unread bytes are known not to end the current line or body. */
@@ -36,31 +44,48 @@ public final class FrameReader {
     /** Negative if the body ends at the first NUL. */
     private long contentLength;
 
+    /** Null until most of a body of known length has arrived. Its rest is then copied straight to this array. */
+    private byte[] body;
+
+    private int bodyFilled;
+
     /** Sets what applies to the frames after {@code CONNECT}. */
     public void configure(StompVersion newVersion, int newMaxBodyLength) {
         version = newVersion;
         maxBodyLength = newMaxBodyLength;
     }
 
-    /** Copies the readable bytes. */
-    public void add(ByteBuf bytes) {
-        if (input == Unpooled.EMPTY_BUFFER) {
-            input = Unpooled.buffer(bytes.readableBytes());
+    /** Copies the remaining bytes. */
+    public void add(ByteBuffer bytes) {
+        if (body != null) {
+            int count = Math.min(bytes.remaining(), body.length - bodyFilled);
+            bytes.get(body, bodyFilled, count);
+            bodyFilled += count;
         }
-        input.writeBytes(bytes);
+        int count = bytes.remaining();
+        if (count > input.length - end) {
+            moveInput(end - start + Math.max(count, Math.min(end - start, MAX_GROWTH)));
+        }
+        bytes.get(input, end, count);
+        end += count;
+    }
+
+    private void moveInput(int capacity) {
+        byte[] moved = capacity == 0 ? NOTHING : new byte[capacity];
+        System.arraycopy(input, start, moved, 0, end - start);
+        input = moved;
+        end -= start;
+        start = 0;
     }
 
     /** Returns the next frame; null if it is incomplete. */
     public Frame next() {
         while (!isInBody) {
-            String line = readLine();
-            if (line == null) {
+            if (!readLine()) {
                 return null;
             }
-            onLine(line);
         }
-        byte[] body = readBody();
-        if (body == null) {
+        if (!readBody()) {
             return null;
         }
         Frame frame = new Frame(command, headers, body);
@@ -73,55 +98,65 @@ public final class FrameReader {
         return headers == null ? null : headers.get("receipt");
     }
 
-    private String readLine() {
+    /** Returns false if the line is incomplete. */
+    private boolean readLine() {
         int length = find('\n');
         if (headLength + (length < 0 ? scanned : length + 1) > MAX_HEAD_LENGTH) {
             throw new StompException(ErrorCode.FRAME_TOO_LONG, "headers are too long: limit=" + MAX_HEAD_LENGTH);
         } else if (length < 0) {
-            return null;
+            return false;
         }
-        int start = input.readerIndex();
-        input.skipBytes(length + 1);
+        int from = start;
+        start += length + 1;
         headLength += length + 1;
-        if (length > 0 && input.getByte(start + length - 1) == '\r') {
+        if (length > 0 && input[from + length - 1] == '\r') {
             length--;
         }
-        if (!ByteBufUtil.isText(input, start, length, StandardCharsets.UTF_8)) {
+        if (!Utf8Check.isValid(input, from, length)) {
             throw StompException.malformed("command or header is not UTF-8: length=" + length);
         }
-        return input.toString(start, length, StandardCharsets.UTF_8);
+        onLine(from, from + length);
+        return true;
     }
 
     /** Returns the number of unread bytes before this one; -1 if it has not arrived. */
     private int find(char wanted) {
-        int index = input.indexOf(input.readerIndex() + scanned, input.writerIndex(), (byte) wanted);
-        scanned = index < 0 ? input.readableBytes() : 0;
-        return index < 0 ? -1 : index - input.readerIndex();
+        int index = indexOf(wanted, start + scanned, end);
+        scanned = index < 0 ? end - start : 0;
+        return index < 0 ? -1 : index - start;
     }
 
-    private void onLine(String line) {
-        if (command == null && line.isEmpty()) {
+    private int indexOf(char wanted, int from, int to) {
+        return ByteSearch.indexOf(input, from, to, (byte) wanted);
+    }
+
+    private String text(int from, int to) {
+        return new String(input, from, to - from, StandardCharsets.UTF_8);
+    }
+
+    private void onLine(int from, int to) {
+        if (command == null && from == to) {
             // A heartbeat.
             headLength = 0;
         } else if (command == null) {
-            command = Command.parse(line);
+            command = Command.parse(text(from, to));
             headers = new LinkedHashMap<>();
-        } else if (line.isEmpty()) {
+        } else if (from == to) {
             isInBody = true;
-            contentLength = new Frame(command, headers, NO_BODY).number(-1, "content-length");
+            contentLength = new Frame(command, headers, NOTHING).number(-1, "content-length");
         } else {
-            onHeader(line);
+            onHeader(from, to);
         }
     }
 
-    private void onHeader(String line) {
-        int colon = line.indexOf(':');
+    private void onHeader(int from, int to) {
+        int colon = indexOf(':', from, to);
         if (++headerCount > MAX_HEADERS) {
             throw new StompException(ErrorCode.FRAME_TOO_LONG, "too many headers: limit=" + MAX_HEADERS);
-        } else if (colon < 1 || line.indexOf('\0') >= 0) {
+        } else if (colon <= from || indexOf('\0', from, to) >= 0) {
             throw StompException.malformed("header is not name:value: command=" + command + " index=" + headerCount);
         }
-        headers.putIfAbsent(unescape(line.substring(0, colon)), unescape(line.substring(colon + 1)));
+        headers.putIfAbsent(unescape(text(from, colon)), unescape(text(colon + 1, to)));
     }
 
     private String unescape(String text) {
@@ -133,18 +168,26 @@ public final class FrameReader {
         };
     }
 
-    private byte[] readBody() {
-        long length = contentLength >= 0 ? contentLength : find('\0');
-        if (Math.max(length, scanned) > maxBodyLength) {
-            throw new StompException(ErrorCode.MESSAGE_TOO_LONG, "body is too long: limit=" + maxBodyLength);
-        } else if (length < 0 || input.readableBytes() <= length) {
-            return null;
+    /** Returns false if the body or its NUL is incomplete. */
+    private boolean readBody() {
+        if (body == null) {
+            long length = contentLength >= 0 ? contentLength : find('\0');
+            if (Math.max(length, scanned) > maxBodyLength) {
+                throw new StompException(ErrorCode.MESSAGE_TOO_LONG, "body is too long: limit=" + maxBodyLength);
+            } else if (length < 0 || length - (end - start) > Math.min(end - start, MAX_GROWTH)) {
+                return false;
+            }
+            body = length == 0 ? NOTHING : Arrays.copyOfRange(input, start, start + (int) length);
+            bodyFilled = Math.min(body.length, end - start);
+            start += bodyFilled;
         }
-        byte[] body = length == 0 ? NO_BODY : new byte[(int) length];
-        if (input.readBytes(body).readByte() != 0) {
-            throw StompException.malformed("body does not end with NUL: contentLength=" + length);
+        // Input follows only once the body is full.
+        if (start == end) {
+            return false;
+        } else if (input[start++] != 0) {
+            throw StompException.malformed("body does not end with NUL: contentLength=" + body.length);
         }
-        return body;
+        return true;
     }
 
     private void reset() {
@@ -153,20 +196,20 @@ public final class FrameReader {
         headerCount = 0;
         headLength = 0;
         isInBody = false;
+        body = null;
+        bodyFilled = 0;
     }
 
     /** Frees the bytes that have been read, once they outnumber the others. */
     public void compact() {
-        if (input.readerIndex() >= input.readableBytes()) {
-            ByteBuf former = input;
-            input = former.isReadable() ? Unpooled.copiedBuffer(former) : Unpooled.EMPTY_BUFFER;
-            former.release();
+        if (start >= end - start) {
+            moveInput(end - start);
         }
     }
 
     /** Discards all input. */
     public void clear() {
-        input.skipBytes(input.readableBytes());
+        start = end;
         scanned = 0;
         compact();
         reset();
@@ -174,11 +217,11 @@ public final class FrameReader {
 
     /** The bytes that have arrived, and are not yet part of a frame. */
     public int unreadBytes() {
-        return input.readableBytes();
+        return bodyFilled + end - start;
     }
 
     /** About the memory that the input occupies. */
     public long heldBytes() {
-        return input.writerIndex() + 2L * headLength + 128L * headerCount;
+        return (long) bodyFilled + end + 2L * headLength + 128L * headerCount;
     }
 }

@@ -42,19 +42,36 @@ public enum StompVersion {
                         ErrorCode.UNSUPPORTED_VERSION, "no STOMP version in common: supported=" + SUPPORTED));
     }
 
-    /** Appends a header's name or value. What this version cannot express is replaced, so it cannot end the header. */
-    void escape(String text, boolean isName, StringBuilder out) {
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            switch (c) {
-                case '\0' -> out.append(' ');
-                case '\r' -> out.append(this == V1_2 ? "\\r" : " ");
-                case '\n' -> out.append(this == V1_0 ? " " : "\\n");
-                case '\\' -> out.append(this == V1_0 ? "\\" : "\\\\");
-                case ':' -> out.append(this != V1_0 ? "\\c" : isName ? " " : ":");
-                default -> out.append(c);
+    /**
+     * Copies a header's name or value. What this version cannot express is replaced, so it cannot end the header.
+     *
+     * @param out has room for twice the text, from the offset on
+     * @return the offset after the copy
+     */
+    int escape(byte[] utf8, boolean isName, byte[] out, int offset) {
+        int at = offset;
+        for (byte next : utf8) {
+            if (next > '\r' && next != ':' && next != '\\' || next < 0) {
+                out[at++] = next;
+            } else {
+                String escaped = escape((char) next, isName);
+                for (int i = 0; i < escaped.length(); i++) {
+                    out[at++] = (byte) escaped.charAt(i);
+                }
             }
         }
+        return at;
+    }
+
+    private String escape(char c, boolean isName) {
+        return switch (c) {
+            case '\0' -> " ";
+            case '\r' -> this == V1_2 ? "\\r" : " ";
+            case '\n' -> this == V1_0 ? " " : "\\n";
+            case '\\' -> this == V1_0 ? "\\" : "\\\\";
+            case ':' -> this != V1_0 ? "\\c" : isName ? " " : ":";
+            default -> String.valueOf(c);
+        };
     }
 
     /** @param isLenient whether an undefined escape sequence stands for itself, instead of being an error */

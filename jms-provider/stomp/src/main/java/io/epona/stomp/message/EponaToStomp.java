@@ -4,7 +4,7 @@ import io.epona.gateway.message.GatewayMessage;
 import io.epona.gateway.message.InvalidMessageException;
 import io.epona.protocol.message.CorrelationIds;
 import io.epona.protocol.wire.BodyKind;
-import io.epona.shaded.io.netty.buffer.Unpooled;
+import io.epona.stomp.frame.ByteSearch;
 import io.epona.stomp.frame.FrameEncoder;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -73,9 +73,10 @@ public final class EponaToStomp {
                                 message.properties().get(StompToEpona.CONTENT_TYPE));
         };
         // Without a content type, clients of ActiveMQ recognize text by the absence of a length.
+        int start = body.arrayOffset() + body.position();
         boolean isPlain = kind == BodyKind.TEXT
                 && contentType == null
-                && Unpooled.wrappedBuffer(body).bytesBefore((byte) 0) < 0;
+                && ByteSearch.indexOf(body.array(), start, start + body.remaining(), (byte) 0) < 0;
         frame.header(StompToEpona.CONTENT_TYPE, contentType)
                 .header(StompToEpona.CONTENT_ENCODING, message.properties().get(GatewayMessage.CONTENT_ENCODING))
                 .header("content-length", isPlain ? null : body.remaining())

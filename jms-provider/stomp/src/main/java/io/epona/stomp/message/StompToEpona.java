@@ -3,14 +3,12 @@ package io.epona.stomp.message;
 import io.epona.gateway.message.Address;
 import io.epona.gateway.message.GatewayMessage;
 import io.epona.gateway.message.InvalidMessageException;
+import io.epona.gateway.message.Utf8Check;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.wire.BodyKind;
-import io.epona.shaded.io.netty.buffer.ByteBufUtil;
-import io.epona.shaded.io.netty.buffer.Unpooled;
 import io.epona.stomp.frame.Frame;
 import io.epona.stomp.frame.StompException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
@@ -124,7 +122,7 @@ public final class StompToEpona {
         } else {
             isDeclared = frame.header("content-length") == null;
         }
-        return isDeclared && ByteBufUtil.isText(Unpooled.wrappedBuffer(frame.body()), StandardCharsets.UTF_8);
+        return isDeclared && Utf8Check.isValid(frame.body(), 0, frame.body().length);
     }
 
     private static boolean isUtf8Text(String contentType) {

@@ -3,28 +3,21 @@ package io.epona.stomp.transport;
 import io.epona.gateway.core.CoreError;
 import io.epona.protocol.ErrorCode;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
-import io.epona.shaded.io.netty.buffer.ByteBufUtil;
-import io.epona.shaded.io.netty.buffer.Unpooled;
 import io.epona.shaded.io.netty.channel.Channel;
 import io.epona.shaded.io.netty.channel.ChannelFuture;
 import io.epona.shaded.io.netty.handler.codec.http.FullHttpResponse;
 import io.epona.shaded.io.netty.handler.codec.http.HttpResponseEncoder;
-import io.epona.shaded.io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
-import io.epona.shaded.io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
-import io.epona.shaded.io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
-import io.epona.shaded.io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
-import io.epona.shaded.io.netty.handler.codec.http.websocketx.WebSocket13FrameEncoder;
 import io.epona.shaded.io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.epona.stomp.frame.FrameEncoder;
 import io.epona.stomp.frame.StompException;
-import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /** One client's byte stream, which is a WebSocket if it begins with an HTTP request. Event loop only; never flushes. */
 public final class ClientTransport {
     private final Channel channel;
     private final AllowedOrigins origins;
-    private final Consumer<ByteBuf> onData;
+    private final Consumer<ByteBuffer> onData;
     private boolean hasRead;
     /** Null unless an HTTP request is being read. */
     private WebSocketHandshake handshake;
@@ -32,7 +25,7 @@ public final class ClientTransport {
     private WebSocketDecoder webSocket;
 
     /** @param onData takes the STOMP bytes, and must copy what it keeps */
-    public ClientTransport(Channel channel, AllowedOrigins origins, Consumer<ByteBuf> onData) {
+    public ClientTransport(Channel channel, AllowedOrigins origins, Consumer<ByteBuffer> onData) {
         this.channel = channel;
         this.origins = origins;
         this.onData = onData;
@@ -56,41 +49,50 @@ public final class ClientTransport {
                 return true;
             }
             writeHttp(response);
-            channel.pipeline().addLast(new WebSocket13FrameEncoder(false));
             handshake = null;
             webSocket = new WebSocketDecoder(onData, this::onPing);
         }
         if (webSocket != null) {
-            return webSocket.read(in);
+            return webSocket.read(in.nioBuffer());
         }
-        onData.accept(in);
+        onData.accept(in.nioBuffer());
         return true;
     }
 
     /** A client that does not read gets no pongs, which would pile up. */
     private void onPing(byte[] payload) {
         if (channel.isWritable()) {
-            channel.write(new PongWebSocketFrame(Unpooled.wrappedBuffer(payload)));
+            channel.write(begin(WebSocketDecoder.PONG, payload.length).writeBytes(payload));
         }
     }
 
     /** Writes a frame, as one WebSocket message. The future succeeds once the operating system has it. */
     public ChannelFuture write(FrameEncoder frame) {
-        return write(frame.encode(channel.alloc()));
+        // A browser closes the WebSocket if a text message is not UTF-8, and old clients cannot read binary ones.
+        int opcode = webSocket == null || frame.isText() ? WebSocketDecoder.TEXT : WebSocketDecoder.BINARY;
+        return channel.write(frame.writeTo(begin(opcode, frame.length())));
     }
 
     /** Writes a STOMP heartbeat. */
     public void writeHeartbeat() {
-        write(channel.alloc().ioBuffer(1).writeByte('\n'));
+        channel.write(begin(WebSocketDecoder.TEXT, 1).writeByte('\n'));
     }
 
-    private ChannelFuture write(ByteBuf bytes) {
+    /**
+     * Returns a buffer with room for this many bytes, after the frame header if this is a WebSocket. Netty's encoder
+     * would need a second buffer.
+     */
+    private ByteBuf begin(int opcode, int length) {
         if (webSocket == null) {
-            return channel.write(bytes);
+            return channel.alloc().ioBuffer(length);
         }
-        // A browser closes the WebSocket if a text message is not UTF-8, and old clients cannot read binary ones.
-        boolean isText = ByteBufUtil.isText(bytes, StandardCharsets.UTF_8);
-        return channel.write(isText ? new TextWebSocketFrame(bytes) : new BinaryWebSocketFrame(bytes));
+        ByteBuf out = channel.alloc().ioBuffer(2 + Long.BYTES + length).writeByte(WebSocketDecoder.FINAL | opcode);
+        if (length <= WebSocketDecoder.MAX_SHORT_LENGTH) {
+            return out.writeByte(length);
+        }
+        return length <= Character.MAX_VALUE
+                ? out.writeByte(WebSocketDecoder.LENGTH_16).writeShort(length)
+                : out.writeByte(WebSocketDecoder.LENGTH_64).writeLong(length);
     }
 
     private void writeHttp(FullHttpResponse response) {
@@ -117,7 +119,8 @@ public final class ClientTransport {
             write(lastFrame);
         }
         if (webSocket != null) {
-            channel.write(new CloseWebSocketFrame(closeStatus(error), ""));
+            channel.write(begin(WebSocketDecoder.CLOSE, Short.BYTES)
+                    .writeShort(closeStatus(error).code()));
         }
     }
 

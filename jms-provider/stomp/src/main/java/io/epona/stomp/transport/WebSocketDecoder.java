@@ -1,10 +1,8 @@
 package io.epona.stomp.transport;
 
-import io.epona.shaded.io.netty.buffer.ByteBuf;
-import io.epona.shaded.io.netty.buffer.ByteBufUtil;
 import io.epona.stomp.frame.StompException;
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
@@ -16,27 +14,27 @@ import java.util.function.Consumer;
  * the limits of {@code CONNECT} would apply only after a whole frame had been buffered.
  */
 final class WebSocketDecoder {
-    private static final int FINAL = 0x80;
+    static final int FINAL = 0x80;
     private static final int CONTINUATION = 0;
-    private static final int TEXT = 1;
-    private static final int BINARY = 2;
-    private static final int CLOSE = 8;
+    static final int TEXT = 1;
+    static final int BINARY = 2;
+    static final int CLOSE = 8;
     private static final int PING = 9;
-    private static final int PONG = 10;
+    static final int PONG = 10;
     /** The longest payload whose length fits in the second byte, and the limit for control frames. */
-    private static final int MAX_SHORT_LENGTH = 125;
+    static final int MAX_SHORT_LENGTH = 125;
 
-    private static final int LENGTH_16 = 126;
-    private static final int LENGTH_64 = 127;
+    static final int LENGTH_16 = 126;
+    static final int LENGTH_64 = 127;
 
     private static final int RESERVED = 0x70;
     private static final int MASKED = 0x80;
     private static final int MASK_LENGTH = 4;
 
-    private final Consumer<ByteBuf> onData;
+    private final Consumer<ByteBuffer> onData;
     private final Consumer<byte[]> onPing;
     private final ByteBuffer header = ByteBuffer.allocate(2 + Long.BYTES + MASK_LENGTH);
-    private final ByteArrayOutputStream ping = new ByteArrayOutputStream(0);
+    private final ByteBuffer control = ByteBuffer.allocate(MAX_SHORT_LENGTH);
     private boolean isInPayload;
     private boolean isInMessage;
     private int opcode;
@@ -44,30 +42,36 @@ final class WebSocketDecoder {
     private long position;
 
     /** @param onData must copy what it keeps */
-    WebSocketDecoder(Consumer<ByteBuf> onData, Consumer<byte[]> onPing) {
+    WebSocketDecoder(Consumer<ByteBuffer> onData, Consumer<byte[]> onPing) {
         this.onData = onData;
         this.onPing = onPing;
     }
 
     /**
-     * Reads all bytes, and unmasks them in place.
+     * Reads all bytes. Their data is unmasked and moved together in place, so it is passed on in one piece.
      *
      * @return false once the client has sent its close frame
      * @throws StompException for a malformed frame
      */
-    boolean read(ByteBuf in) {
-        while (in.isReadable() && opcode != CLOSE) {
-            if (isInPayload) {
-                readPayload(in);
-            } else {
-                header.put(in.readByte());
-                if (header.position() >= 2) {
-                    onHeaderByte();
+    boolean read(ByteBuffer in) {
+        ByteBuffer data = in.slice();
+        try {
+            while (in.hasRemaining() && opcode != CLOSE) {
+                if (isInPayload) {
+                    readPayload(in, data);
+                } else {
+                    header.put(in.get());
+                    if (header.position() >= 2) {
+                        onHeaderByte();
+                    }
+                }
+                if (isInPayload && position == length) {
+                    endFrame();
                 }
             }
-            if (isInPayload && position == length) {
-                endFrame();
-            }
+        } finally {
+            // The data before a malformed frame takes effect too.
+            onData.accept(data.flip());
         }
         return opcode != CLOSE;
     }
@@ -101,25 +105,37 @@ final class WebSocketDecoder {
         position = 0;
     }
 
-    private void readPayload(ByteBuf in) {
-        ByteBuf payload = in.readSlice((int) Math.min(in.readableBytes(), length - position));
-        int mask = header.position() - MASK_LENGTH;
-        for (int i = 0; i < payload.writerIndex(); i++) {
-            payload.setByte(i, payload.getByte(i) ^ header.get(mask + (int) (position++ % MASK_LENGTH)));
+    private void readPayload(ByteBuffer in, ByteBuffer data) {
+        int count = (int) Math.min(in.remaining(), length - position);
+        ByteBuffer out = opcode < CLOSE ? data : control;
+        int mask = Integer.rotateLeft(
+                header.getInt(header.position() - MASK_LENGTH), (int) (position % MASK_LENGTH) * Byte.SIZE);
+        unmask(in, out, count, mask);
+        position += count;
+    }
+
+    /** Both buffers are big-endian. They may overlap if the target is not ahead. */
+    private static void unmask(ByteBuffer in, ByteBuffer out, int count, int mask) {
+        long wideMask = (long) mask << Integer.SIZE | Integer.toUnsignedLong(mask);
+        int from = in.position();
+        int to = out.position();
+        int done = 0;
+        for (; done <= count - Long.BYTES; done += Long.BYTES) {
+            out.putLong(to + done, in.getLong(from + done) ^ wideMask);
         }
-        if (opcode < CLOSE) {
-            onData.accept(payload);
-        } else if (opcode == PING) {
-            ping.writeBytes(ByteBufUtil.getBytes(payload));
+        for (; done < count; done++) {
+            out.put(to + done, (byte) (in.get(from + done) ^ Integer.rotateLeft(mask, (done + 1) * Byte.SIZE)));
         }
+        in.position(from + count);
+        out.position(to + count);
     }
 
     private void endFrame() {
         isInPayload = false;
         header.clear();
         if (opcode == PING) {
-            onPing.accept(ping.toByteArray());
-            ping.reset();
+            onPing.accept(Arrays.copyOf(control.array(), control.position()));
         }
+        control.clear();
     }
 }

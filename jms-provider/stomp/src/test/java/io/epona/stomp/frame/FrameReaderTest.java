@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.buffer.ByteBufUtil;
 import io.epona.shaded.io.netty.buffer.Unpooled;
-import io.epona.shaded.io.netty.buffer.UnpooledByteBufAllocator;
 import io.epona.testing.Seeds;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +28,7 @@ class FrameReaderTest {
         try {
             for (int start = 0; start < input.length; ) {
                 int length = Math.min(input.length - start, 1 + pieces.nextInt(maxPiece));
-                reader.add(Unpooled.wrappedBuffer(input, start, length));
+                reader.add(ByteBuffer.wrap(input, start, length));
                 start += length;
                 for (Frame frame = reader.next(); frame != null; frame = reader.next()) {
                     frames.add(frame.command() + " " + frame.headers() + " "
@@ -86,7 +85,7 @@ class FrameReaderTest {
                     .header(name, value)
                     .header("content-length", body.length)
                     .body(ByteBuffer.wrap(body))
-                    .encode(UnpooledByteBufAllocator.DEFAULT);
+                    .writeTo(Unpooled.buffer());
             byte[] input = ByteBufUtil.getBytes(Unpooled.wrappedBuffer(encoded, encoded));
             encoded.release();
             String expected = "SEND {" + name + "=" + value + ", content-length=" + body.length + "} "

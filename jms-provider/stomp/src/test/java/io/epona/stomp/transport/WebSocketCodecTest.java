@@ -74,18 +74,21 @@ class WebSocketCodecTest {
 
     private static String decode(byte[] input, Random pieces, int maxPiece) {
         StringBuilder data = new StringBuilder();
-        WebSocketDecoder decoder =
-                new WebSocketDecoder(bytes -> data.append(ByteBufUtil.hexDump(bytes)), _ -> data.append("ping"));
+        StringBuilder pings = new StringBuilder();
+        WebSocketDecoder decoder = new WebSocketDecoder(
+                bytes -> data.append(ByteBufUtil.hexDump(Unpooled.wrappedBuffer(bytes))),
+                payload -> pings.append("ping").append(HexFormat.of().formatHex(payload)));
         ByteBuf in = Unpooled.wrappedBuffer(input.clone());
         try {
             while (in.isReadable()) {
-                if (!decoder.read(in.readSlice(Math.min(in.readableBytes(), 1 + pieces.nextInt(maxPiece))))) {
-                    return data + "close";
+                if (!decoder.read(in.readSlice(Math.min(in.readableBytes(), 1 + pieces.nextInt(maxPiece)))
+                        .nioBuffer())) {
+                    return data + pings.toString() + "close";
                 }
             }
-            return data.toString();
+            return data + pings.toString();
         } catch (StompException _) {
-            return data + "error";
+            return data + pings.toString() + "error";
         }
     }
 
@@ -96,8 +99,8 @@ class WebSocketCodecTest {
         for (int round = 0; round < 2_000; round++) {
             ByteBuf frames = Unpooled.buffer();
             String expected = append(frames, 0x02, random) + append(frames, 0x00, random);
-            frames.writeShort(0x8980).writeInt(random.nextInt());
-            expected += "ping" + append(frames, 0x80, random);
+            String ping = append(frames, 0x89, random);
+            expected += append(frames, 0x80, random) + "ping" + ping;
             byte[] input = ByteBufUtil.getBytes(frames);
             assertEquals(expected, decode(input, random, 20), "seed=" + seed);
 
