@@ -15,11 +15,13 @@ import io.epona.broker.users.User;
 import io.epona.broker.users.UsersFile;
 import io.epona.harness.CommandResult;
 import io.epona.harness.Jdk;
+import io.epona.jms.EponaConnectionFactory;
 import io.epona.protocol.scram.ScramVerifier;
 import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.TlsFiles;
 import io.epona.testing.Extended;
 import jakarta.jms.Connection;
+import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSSecurityException;
 import jakarta.jms.Session;
@@ -70,12 +72,7 @@ class LoginTest {
         keytool("-exportcert", "-rfc", "-file", certificate.toString());
         Path password = Files.writeString(directory.resolve("password"), "changeit\n");
         Path users = directory.resolve("users");
-        UsersFile.add(
-                users,
-                new User(
-                        "alice",
-                        ScramVerifier.of("s3cret".toCharArray(), ScramVerifier.MIN_ITERATIONS),
-                        Set.of("shop")));
+        UsersFile.add(users, new User("alice", verifier("s3cret"), Set.of("shop")));
         level = AUDIT.getLevel();
         AUDIT.setLevel(Level.INFO);
         APPENDER.start();
@@ -137,6 +134,43 @@ class LoginTest {
                 session.createConsumer(session.createQueue(allowed))
                         .receive(30_000)
                         .getBody(String.class));
+    }
+
+    @Test
+    void shouldApplyAChangedPasswordAlthoughTheKeysOfTheOldOneAreCached(@TempDir Path directory) throws Exception {
+        Path users = directory.resolve("users");
+        UsersFile.add(users, new User("bob", verifier("old"), Set.of()));
+        try (EponaBroker own = EponaBroker.builder()
+                .inMemory()
+                .port(0)
+                .amqpPort(0)
+                .users(users)
+                .start()) {
+            ConnectionFactory gateway =
+                    new JmsConnectionFactory("amqp://127.0.0.1:" + own.amqpPort() + "?amqp.saslMechanisms=PLAIN");
+            ConnectionFactory client = new EponaConnectionFactory(own.uri());
+            for (ConnectionFactory factory : List.of(gateway, gateway, client, client)) {
+                logIn(factory, "old");
+            }
+
+            UsersFile.setVerifier(users, "bob", verifier("new"));
+            own.reload();
+
+            for (ConnectionFactory factory : List.of(gateway, client)) {
+                assertThrows(JMSSecurityException.class, () -> logIn(factory, "old"));
+                logIn(factory, "new");
+            }
+        }
+    }
+
+    private static ScramVerifier verifier(String password) {
+        return ScramVerifier.of(password.toCharArray(), ScramVerifier.MIN_ITERATIONS);
+    }
+
+    private static void logIn(ConnectionFactory factory, String password) throws JMSException {
+        try (Connection connection = factory.createConnection("bob", password)) {
+            connection.start();
+        }
     }
 
     @Test

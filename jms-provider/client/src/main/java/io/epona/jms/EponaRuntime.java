@@ -8,7 +8,8 @@ import jakarta.jms.JMSException;
 
 /**
  * The resources that connections share: the event loop thread, the listener threads and the registry of XA branches.
- * They exist while a connection is open. By default all factories share one runtime per process.
+ * They exist while a connection is open. By default all factories share one runtime per process. If Epona is on the
+ * JVM's own class path, the event loop of that runtime outlives the last connection by a tenth of a second.
  *
  * <p>An application that may be undeployed with connections still open creates its own runtime, passes it to its
  * factories, and closes it on shutdown. Then no thread, socket or class loader leaks, even if it forgot to close a

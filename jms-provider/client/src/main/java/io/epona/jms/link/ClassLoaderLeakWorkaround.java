@@ -16,10 +16,14 @@ final class ClassLoaderLeakWorkaround {
     private static final AsyncLogger LOG = AsyncLogger.of(ClassLoaderLeakWorkaround.class);
     private static final List<String> METHODS = List.of("equals", "hashCode", "toString");
 
+    /** Whether the client's classes belong to the JVM itself, and so are never undeployed. */
+    static boolean isOnClassPath() {
+        return ClassLoaderLeakWorkaround.class.getClassLoader() == ClassLoader.getSystemClassLoader();
+    }
+
     /** Makes the JDK retain one of its own classes instead. */
     void clear() {
-        boolean isForEver = ClassLoaderLeakWorkaround.class.getClassLoader() == ClassLoader.getSystemClassLoader();
-        if (isForEver) {
+        if (isOnClassPath()) {
             return;
         }
         try {

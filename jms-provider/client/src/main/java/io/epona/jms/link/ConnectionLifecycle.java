@@ -547,7 +547,9 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     }
 
     private static void fail(CompletableFuture<Void> outcome, ErrorCodeAndText reason) {
-        outcome.completeExceptionally(JmsExceptionFactory.of(reason.code(), reason.text()));
+        if (!outcome.isDone()) {
+            outcome.completeExceptionally(JmsExceptionFactory.of(reason.code(), reason.text()));
+        }
     }
 
     /**

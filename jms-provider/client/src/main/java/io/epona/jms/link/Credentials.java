@@ -3,11 +3,9 @@ package io.epona.jms.link;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.scram.ScramKeys;
 import jakarta.jms.JMSException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.util.Arrays;
 
 /**
  * The user name and password of a connection. The password is kept because every link authenticates separately; it is
@@ -18,9 +16,6 @@ public final class Credentials {
 
     private final String user;
     private final char[] password;
-    private byte[] derivedSalt;
-    private int derivedIterations;
-    private ScramKeys derived;
 
     private Credentials(String user, char[] password) {
         this.user = user;
@@ -48,7 +43,7 @@ public final class Credentials {
     }
 
     /** Whether both have the same user name and password. */
-    boolean isSameAs(Credentials other) {
+    private boolean isSameAs(Credentials other) {
         return user.equals(other.user)
                 && MessageDigest.isEqual(
                         password().getBytes(StandardCharsets.UTF_16BE),
@@ -74,16 +69,6 @@ public final class Credentials {
 
     String password() {
         return new String(password);
-    }
-
-    /** Derives the keys, which is slow, and caches them for reconnects to the same broker. */
-    synchronized ScramKeys keys(byte[] salt, int iterations) {
-        if (derived == null || iterations != derivedIterations || !Arrays.equals(salt, derivedSalt)) {
-            derived = ScramKeys.derive(password, salt, iterations);
-            derivedSalt = salt.clone();
-            derivedIterations = iterations;
-        }
-        return derived;
     }
 
     @Override

@@ -108,9 +108,12 @@ final class LoginAttempts {
 
     /** The connection gives up. If it does so because the pending login is rejected, that is remembered. */
     void onFailed(ErrorCodeAndText reason) {
-        if (pending != null && reason.code() == ErrorCode.AUTHENTICATION_FAILED) {
-            rejections.add(pending, reason, isReconnect, loop.nowNs());
-            pending = null;
+        if (reason.code() == ErrorCode.AUTHENTICATION_FAILED) {
+            method.onRejected();
+            if (pending != null) {
+                rejections.add(pending, reason, isReconnect, loop.nowNs());
+                pending = null;
+            }
         }
         end();
     }

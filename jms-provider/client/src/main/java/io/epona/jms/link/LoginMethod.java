@@ -9,6 +9,7 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.LoginMechanism;
 import io.epona.protocol.UriText;
 import io.epona.protocol.loop.ClientLoop;
+import io.epona.protocol.scram.ScramKeyCache;
 import io.epona.protocol.shard.ShardSets;
 import java.util.UUID;
 
@@ -16,12 +17,14 @@ import java.util.UUID;
 final class LoginMethod {
     private final EponaUri uri;
     private final Credentials credentials;
+    private final ScramKeyCache keys;
     private final ClientLoop loop;
     private final ClientPlatform platform;
 
     LoginMethod(BrokerUriAndCredentials target, SharedClientEventLoop.Lease lease) {
         this.uri = target.uri();
         this.credentials = target.credentials();
+        this.keys = lease.keys();
         this.loop = lease.loop();
         this.platform = lease.platform();
     }
@@ -45,11 +48,16 @@ final class LoginMethod {
     LoginHandshake newHandshake(UUID connectionId, LoginHandshake.Gate gate, Runnable onDone) {
         LoginMechanism mechanism = mechanism();
         if (mechanism == LoginMechanism.SCRAM) {
-            return new ScramHandshake(credentials, loop, platform, gate, onDone);
+            return new ScramHandshake(credentials, keys, loop, platform, gate, onDone);
         }
         DirectoryLoginRequest request = new DirectoryLoginRequest(mechanism, connectionId, credentials.user());
         String tokenFile = uri.text(UriText.TOKEN_FILE);
         return new DirectoryHandshake(request, credentials, tokenFile, loop, platform, gate, onDone);
+    }
+
+    /** The broker has rejected the credentials. */
+    void onRejected() {
+        keys.forget(credentials.user(), credentials.password());
     }
 
     /** Whether a directory may lock the account after a few wrong attempts. */

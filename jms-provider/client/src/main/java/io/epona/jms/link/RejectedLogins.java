@@ -2,8 +2,7 @@ package io.epona.jms.link;
 
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.scram.ScramUnknownUserDecoys;
-import io.epona.protocol.scram.ScramVerifier;
+import io.epona.protocol.scram.SecretFingerprints;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -34,8 +33,7 @@ public final class RejectedLogins {
     /** The pending and the accepted ones, likewise. */
     private final Map<String, Trial> trials = new LinkedHashMap<>();
 
-    /** Null until the first login. */
-    private ScramUnknownUserDecoys fingerprints;
+    private final SecretFingerprints fingerprints = new SecretFingerprints();
 
     /** @param reason null if the login may be retried once */
     private record Rejection(ErrorCodeAndText reason, boolean isOfReconnect, long dueNs) {}
@@ -107,7 +105,7 @@ public final class RejectedLogins {
         trials.values()
                 .removeIf(trial -> nowNs - trial.startNs() >= TRIAL_NS
                         || !trial.isAccepted().getNow(true));
-        return trials.isEmpty() ? null : trials.get(fingerprint(login));
+        return trials.isEmpty() ? null : trials.get(fingerprints.of(login));
     }
 
     synchronized void add(String login, ErrorCodeAndText reason, boolean isOfReconnect, long nowNs) {
@@ -120,25 +118,18 @@ public final class RejectedLogins {
         if (map.size() == LIMIT) {
             map.remove(map.keySet().iterator().next());
         }
-        map.put(fingerprint(login), value);
+        map.put(fingerprints.of(login), value);
     }
 
     synchronized void forget(String login) {
         if (!rejections.isEmpty()) {
-            rejections.remove(fingerprint(login));
+            rejections.remove(fingerprints.of(login));
         }
     }
 
     /** A rejection that nobody has checked for a further period says nothing any more. */
     private Rejection recent(String login, long nowNs) {
         rejections.values().removeIf(rejection -> nowNs - rejection.dueNs() >= PERIOD_NS);
-        return rejections.isEmpty() ? null : rejections.get(fingerprint(login));
-    }
-
-    private String fingerprint(String login) {
-        if (fingerprints == null) {
-            fingerprints = new ScramUnknownUserDecoys(ScramVerifier.MIN_ITERATIONS);
-        }
-        return fingerprints.of(login).text();
+        return rejections.isEmpty() ? null : rejections.get(fingerprints.of(login));
     }
 }

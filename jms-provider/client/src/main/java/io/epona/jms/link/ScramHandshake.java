@@ -7,11 +7,13 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.loop.EventLoops;
 import io.epona.protocol.scram.ScramClient;
 import io.epona.protocol.scram.ScramException;
+import io.epona.protocol.scram.ScramKeyCache;
 import io.epona.shaded.io.netty.channel.EventLoop;
 
 /** The client side of the mutual SCRAM authentication of one link. Event loop only. */
 final class ScramHandshake implements LoginHandshake {
     private final Credentials credentials;
+    private final ScramKeyCache keys;
     private final EventLoop loop;
     private final ClientPlatform platform;
     private final Gate gate;
@@ -19,10 +21,17 @@ final class ScramHandshake implements LoginHandshake {
     private final ScramClient client;
 
     /** @param onDone runs on the event loop once both sides have authenticated each other */
-    ScramHandshake(Credentials credentials, EventLoop loop, ClientPlatform platform, Gate gate, Runnable onDone) {
+    ScramHandshake(
+            Credentials credentials,
+            ScramKeyCache keys,
+            EventLoop loop,
+            ClientPlatform platform,
+            Gate gate,
+            Runnable onDone) {
         this.gate = gate;
         this.platform = platform;
         this.credentials = credentials;
+        this.keys = keys;
         this.loop = loop;
         this.onDone = onDone;
         client = new ScramClient(credentials.user());
@@ -39,12 +48,17 @@ final class ScramHandshake implements LoginHandshake {
      */
     @Override
     public void onChallenge(FrameReader reader, String challenge) {
-        platform.offload(() -> respond(reader, challenge), "epona-client-proof");
+        ScramKeyCache.Login login = keys.of(credentials.user(), credentials.password());
+        if (login.isCachedFor(challenge)) {
+            respond(reader, challenge, login);
+        } else {
+            platform.offload(() -> respond(reader, challenge, login), "epona-client-proof");
+        }
     }
 
-    private void respond(FrameReader reader, String challenge) {
+    private void respond(FrameReader reader, String challenge, ScramKeyCache.Login login) {
         try {
-            OutgoingFrame proof = ConnectionFrameEncoder.proof(client.proof(challenge, credentials::keys));
+            OutgoingFrame proof = ConnectionFrameEncoder.proof(client.proof(challenge, login));
             EventLoops.execute(loop, () -> gate.admit(reader, credentials.password(), () -> reader.writeNow(proof)));
         } catch (ScramException e) {
             EventLoops.execute(loop, () -> reader.end(rejection(e)));

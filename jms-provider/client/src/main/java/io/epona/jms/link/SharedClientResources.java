@@ -13,9 +13,12 @@ import java.util.stream.Stream;
  * registry of XA branches. Thread-safe.
  */
 public final class SharedClientResources {
-    /** The default runtime of the process. */
-    public static final SharedClientResources SHARED =
-            new SharedClientResources(ClientPlatform.SYSTEM, new RejectedLogins(true));
+    /**
+     * The default runtime of the process. Nobody closes it, so its event loop may linger only where its thread cannot
+     * pin the class loader of an undeployed application.
+     */
+    public static final SharedClientResources SHARED = new SharedClientResources(
+            ClientPlatform.SYSTEM, new RejectedLogins(true), ClassLoaderLeakWorkaround.isOnClassPath());
 
     private final ClientPlatform platform;
     private final SharedClientEventLoop loop;
@@ -28,13 +31,13 @@ public final class SharedClientResources {
     private final SilentShards silentShards = new SilentShards();
 
     public SharedClientResources(ClientPlatform platform) {
-        this(platform, new RejectedLogins());
+        this(platform, new RejectedLogins(), false);
     }
 
-    private SharedClientResources(ClientPlatform platform, RejectedLogins rejections) {
+    private SharedClientResources(ClientPlatform platform, RejectedLogins rejections, boolean lingers) {
         this.rejections = rejections;
         this.platform = platform;
-        this.loop = new SharedClientEventLoop(platform);
+        this.loop = new SharedClientEventLoop(platform, lingers);
     }
 
     public ClientPlatform platform() {

@@ -1,6 +1,7 @@
 package io.epona.jms.link;
 
 import io.epona.protocol.tls.ClientTls;
+import io.epona.protocol.tls.ClientTlsContexts;
 import io.epona.protocol.tls.TlsException;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
@@ -37,13 +38,15 @@ final class SharedClientSocketPool {
     record SocketKey(InetSocketAddress address, ClientTls tls, String host) {
         /** Creates the TLS engine on another thread, since that reads files. The result arrives on the event loop. */
         void createEngine(SharedClientEventLoop.Lease lease, BiConsumer<SSLEngine, Throwable> onResult) {
-            CompletableFuture.supplyAsync(this::engine, task -> lease.platform().offload(task, "epona-client-tls"))
+            CompletableFuture.supplyAsync(
+                            () -> engine(lease.tlsContexts()),
+                            task -> lease.platform().offload(task, "epona-client-tls"))
                     .whenComplete((engine, failure) -> lease.loop().execute(() -> onResult.accept(engine, failure)));
         }
 
-        private SSLEngine engine() {
+        private SSLEngine engine(ClientTlsContexts contexts) {
             try {
-                return tls.engine(host, address.getPort());
+                return tls.engine(host, address.getPort(), contexts);
             } catch (TlsException e) {
                 throw new CompletionException(e);
             }

@@ -31,7 +31,12 @@ final class SharedDnsLookups {
     /** @param onResolved receives the result of {@link BrokerAddressRotation#resolve} later, on the event loop */
     void resolve(Host host, Consumer<List<InetSocketAddress>> onResolved) {
         if (!pending.containsKey(host)) {
-            platform.offload(() -> lookUpGuarded(host), "epona-client-resolver");
+            if (HostAddressCache.isAddress(host.name())
+                    && !names.lastKnown(host.name()).isEmpty()) {
+                loop.execute(() -> lookUpGuarded(host));
+            } else {
+                platform.offload(() -> lookUpGuarded(host), "epona-client-resolver");
+            }
             pending.put(host, new ArrayList<>());
         }
         pending.get(host).add(onResolved);

@@ -58,7 +58,7 @@ class DialLimiterTest {
             }
             default -> throw new UnsupportedOperationException(method.getName());
         });
-        lease = new SharedClientEventLoop(platform).acquire();
+        lease = new SharedClientEventLoop(platform, false).acquire();
     }
 
     private Object connect(InetSocketAddress address, Transports.Endpoint endpoint) {

@@ -283,6 +283,7 @@ public final class CoreConnection {
                 link.close();
             }
             frames.discard();
+            login.onEnded(error);
             owner.onCoreEnded(error);
         }
     }

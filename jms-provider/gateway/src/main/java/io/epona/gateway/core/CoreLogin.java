@@ -6,6 +6,8 @@ import io.epona.protocol.LoginMechanism;
 import io.epona.protocol.gateway.GatewayHost;
 import io.epona.protocol.scram.ScramClient;
 import io.epona.protocol.scram.ScramException;
+import io.epona.protocol.scram.ScramKeyCache;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -18,6 +20,9 @@ public final class CoreLogin {
     private final GatewayHost host;
     private final PasswordKeys passwordKeys;
     private Consumer<String> onResponse;
+
+    /** Null unless a password awaits the core's verdict. */
+    private Runnable onRejected;
 
     CoreLogin(CoreConnection connection, CoreFrameWriter frames, GatewayHost host, PasswordKeys passwordKeys) {
         this.connection = connection;
@@ -47,24 +52,34 @@ public final class CoreLogin {
         if (password.length() > DirectoryLoginRequest.MAX_SECRET_LENGTH) {
             connection.end(refusal("password or token too long: limit=" + DirectoryLoginRequest.MAX_SECRET_LENGTH));
         } else if (mechanism == LoginMechanism.SCRAM) {
-            ScramClient scram = new ScramClient(user);
-            scramFirst(
-                    scram.first(),
-                    challenge ->
-                            passwordKeys.executor().execute(() -> prove(scram, challenge, password, onAuthenticated)));
+            logInWithScram(user, password, onAuthenticated);
         } else {
             onResponse = _ -> sendSecret(password, onAuthenticated);
             frames.authenticate(new DirectoryLoginRequest(mechanism, connection.id(), user).text());
         }
     }
 
-    /** On the thread of {@link PasswordKeys}. */
-    private void prove(ScramClient scram, String challenge, String password, Runnable onAuthenticated) {
+    private void logInWithScram(String user, String password, Runnable onAuthenticated) {
+        ScramClient scram = new ScramClient(user);
+        scramFirst(scram.first(), challenge -> {
+            ScramKeyCache.Login keys = passwordKeys.cache().of(user, password);
+            onRejected = () -> passwordKeys.cache().forget(user, password);
+            // A known login does not queue behind the derivations of others, which may be guesses.
+            Executor executor = keys.isCachedFor(challenge) ? Runnable::run : passwordKeys.executor();
+            executor.execute(() -> prove(scram, challenge, keys, () -> {
+                onRejected = null;
+                onAuthenticated.run();
+            }));
+        });
+    }
+
+    /** Any thread. */
+    private void prove(ScramClient scram, String challenge, ScramKeyCache.Login keys, Runnable onAuthenticated) {
         if (connection.hasEnded()) {
             return;
         }
         try {
-            String proof = scram.proof(challenge, (salt, iterations) -> passwordKeys.keys(password, salt, iterations));
+            String proof = scram.proof(challenge, keys);
             connection.execute(() -> scramFinal(proof, _ -> onAuthenticated.run()));
         } catch (ScramException e) {
             connection.execute(() -> connection.end(refusal(e.getMessage())));
@@ -99,6 +114,13 @@ public final class CoreLogin {
         Consumer<String> next = onResponse;
         onResponse = null;
         next.accept(text);
+    }
+
+    /** @param error null if nothing went wrong */
+    void onEnded(CoreError error) {
+        if (onRejected != null && error != null && error.code() == ErrorCode.AUTHENTICATION_FAILED) {
+            onRejected.run();
+        }
     }
 
     private static CoreError refusal(String text) {

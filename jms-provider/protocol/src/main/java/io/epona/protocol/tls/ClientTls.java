@@ -2,13 +2,10 @@ package io.epona.protocol.tls;
 
 import java.io.IOException;
 import java.net.Socket;
-import java.security.GeneralSecurityException;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManager;
 
 /**
  * A client's TLS settings.
@@ -31,17 +28,18 @@ public record ClientTls(TlsFiles files, String hostName, SSLContext context) {
      * Creates the engine for a new connection. Reads the files each time, so that renewed certificates apply at once.
      *
      * @param host the broker's name in the URI
+     * @param contexts has the session to resume, if the files are unchanged
      * @throws TlsException if one of the files cannot be used
      */
-    public SSLEngine engine(String host, int port) throws TlsException {
-        SSLContext source = context == null ? readFiles() : context;
+    public SSLEngine engine(String host, int port, ClientTlsContexts contexts) throws TlsException {
+        SSLContext source = context == null ? contexts.of(files) : context;
         SSLEngine engine = source.createSSLEngine(hostName == null ? host : hostName, port);
         engine.setUseClientMode(true);
         engine.setSSLParameters(restrict(engine.getSSLParameters()));
         return engine;
     }
 
-    /** Like {@link #engine}, for a blocking socket that is connected. */
+    /** Like {@link #engine}, for a blocking socket that is connected. It resumes no session. */
     public SSLSocket socket(Socket connected, String host) throws TlsException, IOException {
         SSLContext source = context == null ? readFiles() : context;
         SSLSocket socket = (SSLSocket) source.getSocketFactory()
@@ -65,23 +63,6 @@ public record ClientTls(TlsFiles files, String hostName, SSLContext context) {
      * @throws TlsException if one of the files cannot be used
      */
     public SSLContext readFiles() throws TlsException {
-        ExplainingCertificateVerifier trust = ExplainingCertificateVerifier.read(files);
-        return context(files, files.certificate() == null ? null : TlsKeyMaterial.read(files), trust);
-    }
-
-    /**
-     * @param identity null to present no certificate
-     * @param trust null to request no certificate from the peer
-     */
-    static SSLContext context(TlsFiles files, TlsKeyMaterial identity, ExplainingCertificateVerifier trust)
-            throws TlsException {
-        try {
-            KeyManager[] keys = identity == null ? null : identity.keyManagers();
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(keys, trust == null ? null : new TrustManager[] {trust}, null);
-            return context;
-        } catch (GeneralSecurityException | IOException e) {
-            throw new TlsException(files.certificate(), ExplainingCertificateVerifier.explained(e), e);
-        }
+        return new ClientTlsContexts().of(files);
     }
 }

@@ -10,15 +10,23 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** A trust manager that delegates to the JDK's, and explains a rejected certificate in one line. */
+/** A trust manager that delegates to the JDK's, and explains a rejected certificate in one line. Thread-safe. */
 final class ExplainingCertificateVerifier extends X509ExtendedTrustManager {
+    /** Makes the JDK consult revocation lists or an OCSP responder. */
+    private static final String REVOCATION_PROPERTY = "com.sun.net.ssl.checkRevocation";
+
     private final X509ExtendedTrustManager jdk;
+
+    /** When the first of the certificates that were valid when it accepted them expires. */
+    private final AtomicLong firstExpiryMs = new AtomicLong(Long.MAX_VALUE);
 
     private ExplainingCertificateVerifier(X509ExtendedTrustManager jdk) {
         this.jdk = jdk;
@@ -33,6 +41,16 @@ final class ExplainingCertificateVerifier extends X509ExtendedTrustManager {
         } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
             throw new TlsException(file, explained(e), e);
         }
+    }
+
+    /** Whether every chain that it has accepted is certain to be accepted now. */
+    boolean wouldAcceptAgain() {
+        return InstantSource.system().millis() < firstExpiryMs.get() && !Boolean.getBoolean(REVOCATION_PROPERTY);
+    }
+
+    /** A verifier with the same CAs that has accepted nothing yet. */
+    ExplainingCertificateVerifier withoutHistory() {
+        return new ExplainingCertificateVerifier(jdk);
     }
 
     private static KeyStore authorities(Path file, TlsFiles files)
@@ -81,11 +99,18 @@ final class ExplainingCertificateVerifier extends X509ExtendedTrustManager {
         void run() throws CertificateException;
     }
 
-    private static void check(X509Certificate[] chain, String host, Check check) throws CertificateException {
+    private void check(X509Certificate[] chain, String host, Check check) throws CertificateException {
+        long startMs = InstantSource.system().millis();
         try {
             check.run();
         } catch (CertificateException e) {
             throw new CertificateException(rejectionReason(chain, host, e), e);
+        }
+        for (X509Certificate certificate : chain) {
+            long expiryMs = certificate.getNotAfter().getTime();
+            if (expiryMs >= startMs) {
+                firstExpiryMs.accumulateAndGet(expiryMs, Math::min);
+            }
         }
     }
 

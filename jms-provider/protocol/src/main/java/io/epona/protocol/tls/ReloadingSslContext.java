@@ -88,7 +88,7 @@ public final class ReloadingSslContext extends SSLContext {
         private final Check check;
         private List<Object> seen;
         private long readNs;
-        private SSLContext context;
+        private ResumableSessions sessions;
         private volatile Content content;
         private volatile String error = "";
 
@@ -115,7 +115,7 @@ public final class ReloadingSslContext extends SSLContext {
             } catch (GeneralSecurityException e) {
                 throw new TlsException(files.certificate(), e.getMessage());
             }
-            context = ClientTls.context(files, keys, trust);
+            sessions = new ResumableSessions(files.certificate(), keys, trust);
             content = read;
         }
 
@@ -127,7 +127,7 @@ public final class ReloadingSslContext extends SSLContext {
                 readNs = System.nanoTime();
                 reload();
             }
-            return context;
+            return sessions.context();
         }
 
         private void reload() {

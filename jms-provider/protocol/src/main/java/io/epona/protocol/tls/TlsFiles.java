@@ -3,10 +3,14 @@ package io.epona.protocol.tls;
 import io.epona.logging.FileErrors;
 import io.epona.protocol.text.TextLineReader;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -41,6 +45,33 @@ public record TlsFiles(Path certificate, Path key, Path passwordFile, Path trust
             return FileErrors.naming("read", file, () -> Files.readAllBytes(file));
         } catch (IOException e) {
             throw new TlsException(file, "cannot be read: " + FileErrors.describe(e), e);
+        }
+    }
+
+    /**
+     * A fingerprint of what the files contain, and of the JDK's default CAs if those apply. Unlike {@link #state}, it
+     * misses no change within the resolution of a timestamp.
+     */
+    List<Object> content() throws TlsException {
+        List<Object> content = new ArrayList<>();
+        Stream.of(certificate, key, passwordFile, trust)
+                .filter(Objects::nonNull)
+                .forEach(file -> content.add(digest(file)));
+        if (trust == null) {
+            content.add(new HashSet<>(
+                    List.of(ExplainingCertificateVerifier.read(this).getAcceptedIssuers())));
+        }
+        return content;
+    }
+
+    /** Equal to no other for an unreadable file, or for a pipe, which can be read only once. */
+    private static Object digest(Path file) {
+        try {
+            return Files.readAttributes(file, BasicFileAttributes.class).isRegularFile()
+                    ? ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(file)))
+                    : new Object();
+        } catch (IOException | NoSuchAlgorithmException e) {
+            return new Object();
         }
     }
 

@@ -37,6 +37,12 @@ public final class LocalCertificateAuthority {
     private static final Base64.Encoder LINES = Base64.getMimeEncoder(64, new byte[] {'\n'});
     private static final int AUTHORITY_DAYS = 3_650;
 
+    /**
+     * The JDK signs and verifies several times as fast with P-256 as with its default, P-384. Users get the default,
+     * because GnuTLS, and so many a {@code curl}, cannot read the JDK's P-256 keys.
+     */
+    private static final String CURVE = "secp256r1";
+
     private final Path directory;
     private final Path store;
 
@@ -60,7 +66,7 @@ public final class LocalCertificateAuthority {
         try (lock) {
             if (!FileStatus.exists(authority.store)) {
                 authority.withTemporaryStore(draft -> {
-                    String[] options = {"-ext", "bc:c=ca:true", "-ext", "ku:c=keyCertSign"};
+                    String[] options = {"-ext", "bc:c=ca:true", "-ext", "ku:c=keyCertSign", "-groupname", CURVE};
                     KeytoolRunner.generateKeyPair(draft, NAME, subject, AUTHORITY_DAYS, options);
                     return install(draft, authority.store, OWNER_ONLY);
                 });
@@ -86,7 +92,16 @@ public final class LocalCertificateAuthority {
                 .map(name -> (name.matches("[\\d.]+|.*:.*") ? "ip:" : "dns:") + name)
                 .collect(Collectors.joining(","));
         String subject = "CN=" + names.iterator().next();
-        return issue(file, subject, days, "-ext", "san=" + alternatives, "-ext", "eku=serverAuth,clientAuth");
+        return issue(
+                file,
+                subject,
+                days,
+                "-ext",
+                "san=" + alternatives,
+                "-ext",
+                "eku=serverAuth,clientAuth",
+                "-groupname",
+                CURVE);
     }
 
     /** Issues a client certificate. */

@@ -11,12 +11,18 @@ import io.epona.broker.users.UsersFile;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.scram.ScramVerifier;
+import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.ServerTls.ClientCertificates;
+import io.epona.protocol.tls.TlsFiles;
 import io.epona.testing.Extended;
+import io.epona.testing.production.LoopbackTls;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSRuntimeException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -71,6 +77,25 @@ class ClientCertificateTest {
 
             String text = refusal("EPONA-1016", trusting(broker));
             assertTrue(text.contains("rejected the certificate, or requires one"), text);
+        }
+    }
+
+    @Test
+    void shouldRejectAReturningClientOnceEitherSideHasWithdrawnItsTrust(@TempDir Path own) throws Exception {
+        Path ofBroker = Files.copy(certificates.trust(), own.resolve("broker.pem"));
+        Path ofClient = Files.copy(certificates.trust(), own.resolve("client.pem"));
+        ServerTls tls =
+                new ServerTls(new TlsFiles(certificates.broker, null, null, ofBroker), ClientCertificates.REQUIRED);
+        try (EponaBroker broker = withUsers().tls(tls).start()) {
+            String uri = broker.uri() + "?tlsTrust=" + ofClient + "&tlsCertificate=" + certificates.alice;
+            for (Path trust : List.of(ofClient, ofBroker)) {
+                use(new EponaConnectionFactory(uri).createContext());
+                use(new EponaConnectionFactory(uri).createContext());
+
+                Files.copy(LoopbackTls.trust(), trust, StandardCopyOption.REPLACE_EXISTING);
+                refusal("EPONA-1016", uri);
+                Files.copy(certificates.trust(), trust, StandardCopyOption.REPLACE_EXISTING);
+            }
         }
     }
 
