@@ -13,6 +13,7 @@ import io.epona.protocol.text.TimeArgumentParser;
 import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpHandlerRequest;
 import io.epona.server.http.HttpHandlerResponse;
+import io.epona.server.http.HttpSessionPool;
 import io.epona.server.http.HttpUserBrokerConnection;
 import io.epona.server.message.BrowsableQueueCheck;
 import io.epona.server.message.DeadLetterReturnRow;
@@ -22,7 +23,6 @@ import io.epona.server.message.MessageHeadersRow;
 import io.epona.server.shell.BulkOperationResult;
 import io.epona.server.shell.DestinationUriParser;
 import io.epona.server.text.LazilyGeneratedText;
-import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.QueueBrowser;
@@ -60,12 +60,16 @@ final class MessageApi {
             return HttpHandlerResponse.rows(rows -> write(shards.browse(queue, selector), page, rows));
         }
         return HttpHandlerResponse.rows(rows -> {
-            try (Connection connection = httpUserBrokerConnection.connect();
-                    Session session = connection.createSession();
-                    QueueBrowser browser =
-                            session.createBrowser(session.createQueue(queue), selector.isEmpty() ? null : selector)) {
-                connection.start();
-                return write(browser.getEnumeration(), page, rows);
+            try (HttpSessionPool.Lease lease =
+                    httpUserBrokerConnection.sessions().acquire()) {
+                Session session = lease.session();
+                Map<String, Object> rest;
+                try (QueueBrowser browser =
+                        session.createBrowser(session.createQueue(queue), selector.isEmpty() ? null : selector)) {
+                    rest = write(browser.getEnumeration(), page, rows);
+                }
+                lease.onSucceeded();
+                return rest;
             }
         });
     }

@@ -5,10 +5,10 @@ import io.epona.server.destination.AdminDestination;
 import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpHandlerRequest;
 import io.epona.server.http.HttpHandlerResponse;
+import io.epona.server.http.HttpSessionPool;
 import io.epona.server.shell.DestinationUriParser;
 import io.epona.server.text.TypedMessageProperty;
 import jakarta.jms.BytesMessage;
-import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -19,10 +19,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** The API handler that sends one persistent message, as a JMS client of the same user would. */
 final class SendApi {
     private static final int MAX_PRIORITY = 9;
+    private static final Pattern DURATION = Pattern.compile("\\d{1,15}");
 
     /** Responds once the broker has confirmed the message. */
     HttpHandlerResponse send(HttpHandlerRequest request) throws HttpException, JMSException {
@@ -35,13 +37,16 @@ final class SendApi {
                     HttpException.BAD_REQUEST,
                     "message would expire before it is due: timeToLiveMs=" + timeToLiveMs + " delayMs=" + delayMs);
         }
-        try (Connection connection = request.connection().connect();
-                Session session = connection.createSession()) {
+        try (HttpSessionPool.Lease lease = request.connection().sessions().acquire()) {
+            Session session = lease.session();
             // Before the producer, which may create the destination.
             Message message = message(session, request);
-            MessageProducer producer = session.createProducer(DestinationUriParser.of(session, destination.uri()));
-            producer.setDeliveryDelay(delayMs);
-            producer.send(message, DeliveryMode.PERSISTENT, priority, timeToLiveMs);
+            try (MessageProducer producer =
+                    session.createProducer(DestinationUriParser.of(session, destination.uri()))) {
+                producer.setDeliveryDelay(delayMs);
+                producer.send(message, DeliveryMode.PERSISTENT, priority, timeToLiveMs);
+            }
+            lease.onSucceeded();
             return HttpHandlerResponse.json(Map.of("sent", message.getJMSMessageID()));
         } catch (ResourceAllocationException e) {
             throw new HttpException(HttpException.UNAVAILABLE, e.getMessage());
@@ -51,7 +56,7 @@ final class SendApi {
     private static long durationMs(HttpHandlerRequest request, String name) throws HttpException {
         String text = request.text(name, "0");
         String ms = QuantityUnit.MILLISECONDS.toPlain(text);
-        if (!ms.matches("\\d{1,15}")) {
+        if (!DURATION.matcher(ms).matches()) {
             throw new HttpException(
                     HttpException.BAD_REQUEST, "parameter must be a duration such as 500 or 30s: " + name + "=" + text);
         }

@@ -5,6 +5,7 @@ import io.epona.broker.users.PermissionScope;
 import io.epona.broker.users.SecurityAuditLog;
 import io.epona.broker.users.User;
 import io.epona.broker.users.Users;
+import io.epona.protocol.scram.SecretFingerprints;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +22,9 @@ final class FollowerHttpAuthenticator {
     /** Saves a key derivation on each scrape. An entry is valid while its user has that password. The oldest first. */
     private final Map<Caller, User> verified = new LinkedHashMap<>();
 
-    private record Caller(String address, HttpCredentials credentials) {}
+    private final SecretFingerprints fingerprints = new SecretFingerprints();
+
+    private record Caller(String address, String user, String passwordFingerprint) {}
 
     FollowerHttpAuthenticator(HttpLoginThrottle throttle, HttpDirectoryAuthenticator directory) {
         this.directory = directory;
@@ -35,7 +38,7 @@ final class FollowerHttpAuthenticator {
         String address = peer.address();
         User user = credentials.isAnonymous()
                 ? users.ofCertificate(peer.certificateNames())
-                : authenticate(users, new Caller(address, credentials));
+                : authenticate(users, credentials, address);
         if (user == null) {
             if (!users.isAnonymousAllowed() || !users.isMonitor(null)) {
                 throw new HttpException(HttpException.UNAUTHORIZED, "authentication required");
@@ -63,21 +66,22 @@ final class FollowerHttpAuthenticator {
         }
     }
 
-    private User authenticate(Users users, Caller caller) throws HttpException {
-        Optional<User> fromDirectory = directory.authenticate(users, caller.credentials(), caller.address());
+    private User authenticate(Users users, HttpCredentials credentials, String address) throws HttpException {
+        Caller caller = new Caller(address, credentials.user(), fingerprints.of(credentials.password()));
+        Optional<User> fromDirectory = directory.authenticate(users, credentials, caller.address());
         if (fromDirectory.isPresent()) {
             return isVerified(caller, fromDirectory.get())
                     ? fromDirectory.get()
                     : onLoggedIn(caller, fromDirectory.get());
         }
-        String name = caller.credentials().checkedUser();
+        String name = credentials.checkedUser();
         User user = users.user(name);
         if (user != null && isVerified(caller, user)) {
             return user;
         }
         throttle.check(caller.address(), name);
         // An unknown user has a decoy verifier, so that the rejection takes equally long.
-        if (!users.verifier(name).matches(caller.credentials().password().toCharArray()) || user == null) {
+        if (!users.verifier(name).matches(credentials.password().toCharArray()) || user == null) {
             throttle.onFailure(caller.address(), name);
             SecurityAuditLog.log("login refused", name, caller.address(), "reason", "user or password wrong");
             throw new HttpException(HttpException.UNAUTHORIZED, "user or password wrong: user=" + name);

@@ -33,6 +33,9 @@ final class HttpConnectionHandler extends SimpleChannelInboundHandler<FullHttpRe
     private State state = State.LISTENING;
     private boolean isInputShutDown;
 
+    /** Null until the first request, which follows the TLS handshake. */
+    private HttpPeer peer;
+
     private record Call(HttpRequest head, byte[] body) {}
 
     private enum State {
@@ -85,7 +88,9 @@ final class HttpConnectionHandler extends SimpleChannelInboundHandler<FullHttpRe
             reject(context, response, malformed(request.decoderResult().cause()));
             return;
         }
-        HttpPeer peer = HttpPeer.of(context.channel());
+        if (peer == null) {
+            peer = HttpPeer.of(context.channel());
+        }
         try {
             pool.threads()
                     .execute(() -> run(context, response, () -> router.respond(request, call.body(), peer, response)));

@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
 /** An HTTP request as a handler sees it. All parameters are in the query string. Confined to one thread. */
 public final class HttpHandlerRequest implements AutoCloseable {
     private static final Pattern SERVER = Pattern.compile("(?i)^https?://[^/?]*");
+    private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
 
     /** The parameters that are names, which may consist of spaces. */
     private static final Set<String> NAMES = Set.of("queue", "target", "topic", "subscription", "clientId");
@@ -232,7 +233,7 @@ public final class HttpHandlerRequest implements AutoCloseable {
     /** Returns an integer parameter in the range from 0 to {@code max}. */
     public int number(String name, int defaultValue, int max) throws HttpException {
         String value = text(name, Integer.toString(defaultValue));
-        if (!value.matches("\\d{1,9}") || Integer.parseInt(value) > max) {
+        if (!NUMBER.matcher(value).matches() || Integer.parseInt(value) > max) {
             throw new HttpException(
                     HttpException.BAD_REQUEST, "parameter must be 0 to " + max + ": " + name + "=" + value);
         }

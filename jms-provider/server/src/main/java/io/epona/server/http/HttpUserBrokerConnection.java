@@ -8,6 +8,7 @@ import io.epona.server.transaction.XaAdminClient;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import java.util.Set;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -15,27 +16,35 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Thread-safe.
  */
 public final class HttpUserBrokerConnection implements AutoCloseable {
+    /** Covers the default page of a browse, which would otherwise fetch hundreds of short messages. */
+    private static final String SESSION_OPTIONS = "&prefetchMessages=32";
+
     private final String uri;
     private final String user;
     private final String password;
     private final Runnable onClosed;
     private final EponaAdmin admin;
+    private final HttpSessionPool sessions;
     private final ThreadLocal<Set<Integer>> missingShards = new ThreadLocal<>();
     private final long sinceNs = System.nanoTime();
     /** One for the cache, and one for each request in progress: a streamed response may outlast the cache entry. */
     private final AtomicInteger references = new AtomicInteger(1);
 
     /** @param user null for anonymous access */
-    HttpUserBrokerConnection(String uri, String user, String password) throws JMSException {
-        this(uri, user, password, () -> {});
+    HttpUserBrokerConnection(String uri, String user, String password, ScheduledExecutorService timer)
+            throws JMSException {
+        this(uri, user, password, timer, () -> {});
     }
 
     /** @param onClosed releases what the URI needs */
-    HttpUserBrokerConnection(String uri, String user, String password, Runnable onClosed) throws JMSException {
+    HttpUserBrokerConnection(
+            String uri, String user, String password, ScheduledExecutorService timer, Runnable onClosed)
+            throws JMSException {
         this.onClosed = onClosed;
         this.uri = uri;
         this.user = user;
         this.password = password;
+        this.sessions = new HttpSessionPool(() -> BrokerLogin.connect(uri + SESSION_OPTIONS, user, password), timer);
         this.admin = EponaAdmin.connect(uri, user, password);
         admin.allowPartialResults(shards -> missingShards.get().addAll(shards));
     }
@@ -54,13 +63,21 @@ public final class HttpUserBrokerConnection implements AutoCloseable {
         return admin;
     }
 
+    /** For requests that send or browse. */
+    public HttpSessionPool sessions() {
+        return sessions;
+    }
+
     /** Opens a JMS connection, which the caller must close. */
     public Connection connect() throws JMSException {
+        // The user's quota may have room for only one.
+        sessions.clear();
         return BrokerLogin.connect(uri, user, password);
     }
 
     /** Returns a client for listing and resolving XA branches. */
     public XaAdminClient transactions() throws JMSException {
+        sessions.clear();
         return XaAdminClient.of(EponaUri.parse(uri), user, password);
     }
 
@@ -83,6 +100,7 @@ public final class HttpUserBrokerConnection implements AutoCloseable {
     @Override
     public void close() {
         if (references.decrementAndGet() == 0) {
+            sessions.clear();
             admin.close();
             onClosed.run();
         }

@@ -6,6 +6,7 @@ import io.epona.broker.users.User;
 import io.epona.broker.users.Users;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.report.SiteRow;
+import io.epona.protocol.scram.SecretFingerprints;
 import io.epona.protocol.transport.InJvmCertificateAlias;
 import jakarta.jms.JMSException;
 import java.util.LinkedHashMap;
@@ -34,10 +35,11 @@ final class HttpUserConnectionCache implements AutoCloseable {
     private final HttpLoginThrottle throttle = new HttpLoginThrottle();
     private final HttpDirectoryAuthenticator directory = new HttpDirectoryAuthenticator(throttle);
     private final FollowerHttpAuthenticator nodeAccess = new FollowerHttpAuthenticator(throttle, directory);
+    private final SecretFingerprints fingerprints = new SecretFingerprints();
     private final LocalNodeState local;
     /**
-     * Keyed by client address and either Authorization header or certificate, so that the broker knows each caller's
-     * address.
+     * Keyed by client address, so that the broker knows each caller's, and by either the certificate or a fingerprint
+     * of the Authorization header.
      */
     private final Map<Object, HttpUserBrokerConnection> byHeader = new LinkedHashMap<>();
 
@@ -80,7 +82,7 @@ final class HttpUserConnectionCache implements AutoCloseable {
                         .map(user -> "&authentication=" + user.source().label())
                         .orElse("");
         return acquire(
-                List.of(peer.address(), credentials, login, fromDirectory.map(User::roles)),
+                List.of(peer.address(), fingerprints.of(credentials), login, fromDirectory.map(User::roles)),
                 () -> connect(credentials, peer.address(), login));
     }
 
@@ -106,7 +108,7 @@ final class HttpUserConnectionCache implements AutoCloseable {
                     .orElseThrow(() -> new HttpException(HttpException.UNAVAILABLE, local.unavailability()));
             try {
                 return new HttpUserBrokerConnection(
-                        broker.monitorVmUri() + "?resumeTimeoutMs=1000&shardRouting=0", null, null);
+                        broker.monitorVmUri() + "?resumeTimeoutMs=1000&shardRouting=0", null, null, cleaner);
             } catch (JMSException e) {
                 throw toHttpException(e, true);
             }
@@ -166,7 +168,7 @@ final class HttpUserConnectionCache implements AutoCloseable {
         InJvmCertificateAlias alias =
                 InJvmCertificateAlias.open(vmName + "/" + peer.address(), peer.certificateNames());
         try {
-            return new HttpUserBrokerConnection("vm://" + alias.name() + options, null, null, alias::close);
+            return new HttpUserBrokerConnection("vm://" + alias.name() + options, null, null, cleaner, alias::close);
         } catch (JMSException e) {
             alias.close();
             throw toHttpException(e, true);
@@ -179,7 +181,7 @@ final class HttpUserConnectionCache implements AutoCloseable {
         try {
             String uri = "vm://" + vmName + "/" + address + options + "&sendTimeoutMs=" + SEND_TIMEOUT_MS;
             HttpUserBrokerConnection connection =
-                    new HttpUserBrokerConnection(uri, credentials.user(), credentials.password());
+                    new HttpUserBrokerConnection(uri, credentials.user(), credentials.password(), cleaner);
             throttle.onSuccess(address, credentials.user());
             return connection;
         } catch (JMSException e) {

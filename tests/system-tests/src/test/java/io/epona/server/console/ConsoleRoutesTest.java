@@ -1,10 +1,12 @@
 package io.epona.server.console;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.demo.ConditionPoller;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.cluster.MonitoredNodes;
@@ -92,7 +94,12 @@ class ConsoleRoutesTest {
                     ask(rig, "GET", "/api/messages?queue=orders&limit=1&offset=1")
                             .get("more"));
             assertEquals(2, rows(rig, "/api/destinations?sort=-messages").size());
-            assertEquals(2, rows(rig, "/api/connections").size());
+            // That of the browse stays open for a moment.
+            assertTrue(ConditionPoller.await(
+                    () -> assertDoesNotThrow(() -> rows(rig, "/api/connections"))
+                                    .size()
+                            == 2,
+                    10_000));
             assertEquals(
                     1,
                     rows(rig, "/api/consumers?destination=" + encoded("topic://news"))

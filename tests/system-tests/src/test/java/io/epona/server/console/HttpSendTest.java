@@ -2,11 +2,16 @@ package io.epona.server.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.broker.users.UsersFile;
+import io.epona.demo.ConditionPoller;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.report.ReportType;
+import io.epona.protocol.scram.ScramVerifier;
 import io.epona.server.http.HttpBrokerFixture;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
@@ -14,9 +19,11 @@ import jakarta.jms.Message;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 class HttpSendTest {
     private static final String SEND = "/api/messages/send?destination=queue://orders";
     private static final long TIMEOUT_MS = 10_000;
+    private static final int SENDS = 10;
     private static final int MAX_BODY = 65_536;
     private static final byte[] BODY = "saddle".getBytes(UTF_8);
 
@@ -98,6 +106,65 @@ class HttpSendTest {
             assertEquals(200, rig.post(SEND, null, BODY).statusCode());
             assertFails(rig.post(SEND, null, BODY), 503, "maxMessages");
         }
+    }
+
+    @Test
+    void shouldApplyEachReloadToACallerWhoHasJustSent(@TempDir Path directory) throws Exception {
+        Path users = directory.resolve("users.txt");
+        HttpBrokerFixture.addUser(users, "alice", "shop");
+        HttpBrokerFixture.addUser(users, "bob", "shop");
+        HttpBrokerFixture.addUser(users, "carol", "desk");
+        String ofShop = "allow shop send,browse,create queue://orders\n";
+        Path rights = Files.writeString(directory.resolve("rights.txt"), ofShop + ofShop.replace("shop", "desk"));
+        try (HttpBrokerFixture rig =
+                new HttpBrokerFixture(users).withRights(rights).start()) {
+            List.of("alice", "bob", "carol").forEach(user -> assertSendAndBrowse(200, rig, user));
+
+            UsersFile.setVerifier(users, "alice", ScramVerifier.of("new".toCharArray(), ScramVerifier.MIN_ITERATIONS));
+            UsersFile.remove(users, "bob");
+            Files.writeString(rights, ofShop);
+            rig.broker().reload();
+
+            assertSendAndBrowse(401, rig, "alice");
+            assertSendAndBrowse(401, rig, "bob");
+            assertSendAndBrowse(403, rig, "carol");
+        }
+    }
+
+    @Test
+    void shouldShareAConnectionAmongSendsAndCloseItSoon() throws Exception {
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null).start();
+                EponaAdmin admin = EponaAdmin.connect(rig.broker().uri())) {
+            assertEquals(200, rig.get("/api/destinations").statusCode());
+            Set<String> others = connections(admin);
+            Set<String> seen = new HashSet<>();
+            for (int i = 0; i < SENDS; i++) {
+                assertEquals(200, rig.post(SEND, null, BODY).statusCode());
+                seen.addAll(connections(admin));
+            }
+            seen.removeAll(others);
+            assertTrue(!seen.isEmpty() && seen.size() < SENDS, seen::toString);
+
+            assertTrue(ConditionPoller.await(() -> connections(admin).equals(others), TIMEOUT_MS));
+            assertEquals(SENDS, admin.queue("orders").messages());
+        }
+    }
+
+    private static Set<String> connections(EponaAdmin admin) {
+        Set<String> ids = new HashSet<>();
+        assertDoesNotThrow(() ->
+                admin.forEachRow(ReportType.CONNECTIONS.name(), "", row -> ids.add((String) row.get("connection"))));
+        return ids;
+    }
+
+    private static void assertSendAndBrowse(int status, HttpBrokerFixture rig, String user) {
+        assertEquals(
+                status, assertDoesNotThrow(() -> rig.post(SEND, user, BODY)).statusCode(), user);
+        assertEquals(
+                status,
+                assertDoesNotThrow(() -> rig.ask("GET", "/api/messages?queue=orders", user))
+                        .statusCode(),
+                user);
     }
 
     @Test
