@@ -41,7 +41,8 @@ class ReusedBodyTest {
     @ValueSource(strings = {"", "?compression=lz4"})
     void shouldResendWhatWasSentAlthoughTheApplicationChangesIt(String options, @TempDir Path directory)
             throws Exception {
-        try (EponaBroker broker = EponaBroker.builder().dataDirectory(directory).port(0).start();
+        try (EponaBroker broker =
+                        EponaBroker.builder().dataDirectory(directory).port(0).start();
                 SlowLink link = new SlowLink(broker.port(), SlowLink.UNLIMITED);
                 JMSContext context = new EponaConnectionFactory("epona://127.0.0.1:" + link.port() + options)
                         .createContext(JMSContext.SESSION_TRANSACTED)) {
