@@ -320,8 +320,8 @@ class ColdScanSimulationTest {
         BytesMessage message = session.createBytesMessage();
         message.writeBytes(body);
         session.createProducer(COLD).send(message);
-        // The journal keeps its last write in memory.
-        session.createProducer(OTHER).send(session.createTextMessage("x".repeat(20 * KIB)));
+        // The journal keeps its last write buffer in memory, and that of a long record has up to an eighth to spare.
+        session.createProducer(OTHER).send(session.createTextMessage("x".repeat(150 * KIB)));
         return body;
     }
 
