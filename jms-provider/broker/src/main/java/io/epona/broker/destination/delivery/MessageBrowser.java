@@ -18,12 +18,16 @@ public final class MessageBrowser {
 
     /** Whether a message has expired and must not be delivered. */
     public boolean isExpired(QueueEntryChunk chunk, int index) {
-        return chunk.isExpired(index, clock.time()) && !hold.sparesFromExpiry(chunk, index);
+        // A scan asks this for each message, so the clock is read only for those that can expire.
+        return chunk.expirationMs(index) != 0
+                && chunk.isExpired(index, clock.time())
+                && !hold.sparesFromExpiry(chunk, index);
     }
 
     /** False if a message has expired, or its delivery time has not come. One that awaits redelivery is browsable. */
     public boolean isBrowsable(QueueEntryChunk chunk, int index) {
-        boolean isEarly = chunk.dueMs(index) > clock.time() && chunk.deliveryCount(index) == 0;
+        long dueMs = chunk.dueMs(index);
+        boolean isEarly = dueMs != 0 && dueMs > clock.time() && chunk.deliveryCount(index) == 0;
         return !isEarly && !isExpired(chunk, index);
     }
 

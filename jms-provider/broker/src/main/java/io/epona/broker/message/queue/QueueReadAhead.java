@@ -7,12 +7,16 @@ public final class QueueReadAhead {
 
     /** The overhead of each message in a batch record. */
     private static final int MESSAGE_OVERHEAD = 8;
+    /** Short records are visited as one up to this length, if only their overhead lies between their messages. */
+    private static final int MAX_JOINED_LENGTH = 16 * 1024;
+
+    private static final int MAX_JOINED_GAP = 256;
 
     /** Receives the records in the order of their messages. */
     @FunctionalInterface
     public interface RecordVisitor {
         /**
-         * @param length the size of the visited messages in the record
+         * @param length the size of the visited messages in the record, and of the records that are joined to it
          * @return false to stop
          */
         boolean onRecord(long position, int length);
@@ -29,16 +33,21 @@ public final class QueueReadAhead {
         QueueEntryChunk chunk = first;
         int index = firstIndex;
         long position = first.position(index);
+        long start = position;
         int length = 0;
         long bytes = 0;
         for (int found = 0, visited = 0; found <= count && visited < MAX_COUNT && bytes < maxBytes; visited++) {
             if (chunk.position(index) >= 0 && isWanted(chunk, index, state)) {
                 if (chunk.position(index) != position) {
-                    if (!visitor.onRecord(position, length)) {
+                    position = chunk.position(index);
+                    if (mayJoin(start, length, position, chunk.length(index))) {
+                        length = (int) (position - start);
+                    } else if (visitor.onRecord(start, length)) {
+                        start = position;
+                        length = 0;
+                    } else {
                         return;
                     }
-                    position = chunk.position(index);
-                    length = 0;
                 }
                 length += chunk.length(index) + MESSAGE_OVERHEAD;
                 bytes += chunk.length(index);
@@ -52,7 +61,12 @@ public final class QueueReadAhead {
                 }
             }
         }
-        visitor.onRecord(position, length);
+        visitor.onRecord(start, length);
+    }
+
+    private static boolean mayJoin(long start, int length, long nextPosition, int nextLength) {
+        long gap = nextPosition - start - length;
+        return gap >= 0 && gap <= MAX_JOINED_GAP && (long) length + nextLength <= MAX_JOINED_LENGTH;
     }
 
     /** Whether a consumer has found all its messages in a turn that has ended for another consumer's read. */
