@@ -133,7 +133,8 @@ public final class BackupCommand implements Callable<Integer> {
             throws CommandFailedException, IOException, JMSException {
         try {
             return new BrokerUriAndCredentials(
-                    EponaUri.parse(UriOption.forTool(login.url())), Credentials.of(login.user(), login.password()));
+                    EponaUri.parse(UriOption.forTool(login.connectionUrl())),
+                    Credentials.of(login.user(), login.password()));
         } catch (IllegalArgumentException e) {
             throw new CommandFailedException(
                     CliExitCode.USAGE, ErrorCode.INVALID_URI.label() + " " + e.getMessage(), e);

@@ -64,7 +64,7 @@ final class DefinitionsApplyCommand implements Callable<Integer> {
         BrokerDefinitions wanted = readFile();
         BrokerLoginOptions broker = options.broker();
         try (BrokerDefinitionsClient client =
-                new BrokerDefinitionsClient(BrokerLogin.of(broker.url(), broker.user(), broker.password()))) {
+                new BrokerDefinitionsClient(BrokerLogin.of(broker.connectionUrl(), broker.user(), broker.password()))) {
             BrokerDefinitions current = client.readFor(wanted);
             DefinitionsPlan plan = new DefinitionsPlan(current, wanted, true);
             print(plan);

@@ -35,7 +35,7 @@ final class DefinitionsExportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        BrokerLogin login = BrokerLogin.of(broker.url(), broker.user(), broker.password());
+        BrokerLogin login = BrokerLogin.of(broker.connectionUrl(), broker.user(), broker.password());
         try (BrokerDefinitionsClient client = new BrokerDefinitionsClient(login);
                 PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
             DefinitionsFile.write(client.read(), out);

@@ -73,7 +73,7 @@ public final class AdminCommandOptions {
 
     /** Connects. The caller closes the connection. */
     public EponaAdmin connect() throws CommandFailedException, JMSException, IOException {
-        return connect(broker.url());
+        return connect(broker.connectionUrl());
     }
 
     /**
@@ -93,7 +93,7 @@ public final class AdminCommandOptions {
 
     /** Connects only to the broker in the URL, so that other shards can neither delay nor fail the command. */
     public EponaAdmin connectWithoutRouting() throws CommandFailedException, JMSException, IOException {
-        return connect(BrokerLogin.withOptionOff(broker.url(), UriOption.SHARD_ROUTING));
+        return connect(BrokerLogin.withOptionOff(broker.connectionUrl(), UriOption.SHARD_ROUTING));
     }
 
     private EponaAdmin connect(String url) throws CommandFailedException, JMSException, IOException {

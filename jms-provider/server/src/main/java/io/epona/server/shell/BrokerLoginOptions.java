@@ -45,6 +45,11 @@ public final class BrokerLoginOptions {
         return url != null ? url : environmentUrl().orElse(EponaUri.DEFAULT);
     }
 
+    /** {@link #url()} with the {@linkplain CommandTimeout timeout of commands}. */
+    public String connectionUrl() {
+        return CommandTimeout.applyTo(url());
+    }
+
     /**
      * The value of {@code EPONA_URL}, unless it is unset or empty. It has no password, so it may be printed.
      *

@@ -41,14 +41,14 @@ public final class DestinationConnectionOptions {
 
     /** Connects for administrative requests, once {@link #connect()} has accepted the URL. The caller closes it. */
     public EponaAdmin connectAdmin() throws CommandFailedException, JMSException, IOException {
-        return EponaAdmin.connect(broker.url(), broker.user(), broker.password());
+        return EponaAdmin.connect(broker.connectionUrl(), broker.user(), broker.password());
     }
 
     public static Connection connect(BrokerLoginOptions broker)
             throws CommandFailedException, JMSException, IOException {
         String password = broker.password();
         try {
-            return BrokerLogin.connect(broker.url(), broker.user(), password);
+            return BrokerLogin.connect(broker.connectionUrl(), broker.user(), password);
         } catch (IllegalArgumentException e) {
             throw new CommandFailedException(CliExitCode.USAGE, CommandErrorReporter.cause(e), e);
         }

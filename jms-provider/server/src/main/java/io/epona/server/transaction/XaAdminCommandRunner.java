@@ -26,7 +26,7 @@ final class XaAdminCommandRunner {
     private XaAdminClient client() throws CommandFailedException, JMSException, IOException {
         String password = broker.password();
         try {
-            return XaAdminClient.of(EponaUri.parse(UriOption.forTool(broker.url())), broker.user(), password);
+            return XaAdminClient.of(EponaUri.parse(UriOption.forTool(broker.connectionUrl())), broker.user(), password);
         } catch (IllegalArgumentException e) {
             throw new CommandFailedException(CliExitCode.USAGE, CommandErrorReporter.cause(e), e);
         }
