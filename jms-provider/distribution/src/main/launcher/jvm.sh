@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154 # common, jars and lib are set by the launcher
+# shellcheck shell=sh disable=SC2034,SC2154 # the launcher sets cache, common, jars and lib, and reads options
 # Locates Java and builds its options. Shared by the launchers of a checkout and of an installation.
 
 case ${lib:-} in
@@ -33,29 +33,36 @@ query_java() (
     "$@" -version </dev/null 2>&1
 )
 
-# Prints the home of the Java that the command $1 starts. A stub, or a version manager's shim, is not in that directory.
-java_home() {
+# Sets java to the home of the Java that the command $1 starts. A stub, or a version manager's shim, is not in that directory.
+find_java_home() {
     real=
     [ -r "${1%/bin/java}/release" ] || real=$(query_java "$1" -XshowSettings:properties | sed -n 's/^ *java\.home = //p')
-    printf '%s\n' "${real:-${1%/bin/java}}"
+    java=${real:-${1%/bin/java}}
+    case $java in /* | '') ;; *) java=$PWD/$java ;; esac
 }
 
-# Prints the feature version of the Java in directory $1, or nothing if there is none.
-java_version() {
-    [ -n "$1" ] && [ -x "$1/bin/java" ] || return 0
-    # Reading the release file is much quicker than starting a JVM. Java 8 calls itself 1.8.
-    if [ -r "$1/release" ]; then
-        sed -n 's/^JAVA_VERSION="\(1\.\)\{0,1\}\([0-9]*\).*/\2/p' "$1/release"
+# Sets version to the feature version of $java, or to nothing if there is none.
+find_java_version() {
+    version=
+    [ -x "$java/bin/java" ] || return 0
+    # Reading the release file is much quicker than starting a JVM.
+    if [ -r "$java/release" ]; then
+        while read -r line || [ -n "$line" ]; do
+            case $line in JAVA_VERSION=\"*) version=${line#*\"} ;; esac
+        done <"$java/release"
     else
-        query_java "$1/bin/java" | sed -n 's/.* version "\(1\.\)\{0,1\}\([0-9]*\).*/\2/p'
+        version=$(query_java "$java/bin/java" | sed -n 's/.* version "//p')
     fi
+    # Java 8 calls itself 1.8.
+    version=${version#1.}
+    version=${version%%[!0-9]*}
 }
 
 # Accepts the Java of the command $1 if it is 25 or later and has the program $2. Sets java; adds a rejected one to found.
 use_java() {
     [ -x "$1" ] || return
-    java=$(java_home "$1")
-    version=$(java_version "$java")
+    find_java_home "$1"
+    find_java_version
     [ "${version:-0}" -ge 25 ] && [ -x "$java/bin/$2" ] && return
     case $version:$found in
         :* | *" in $java") ;;
@@ -75,34 +82,104 @@ find_java() {
     use_java "$on_path" "$1"
 }
 
-# Writes the file $options: the options in $common, and a class data sharing (CDS) archive of the classes that a training run loads.
-prepare() {
-    mkdir -p "$1" 2>/dev/null && trial=$(mktemp -d "$1/trial.XXXXXX" 2>/dev/null) || return 0
-    cat "$common" >"$trial/options"
-    if "$java/bin/java" "@$common" "-XX:DumpLoadedClassList=$trial/classes" -cp "$jars" \
-        io.epona.server.cli.CdsTrainingRun "$trial/data" </dev/null >"$trial/log" 2>&1; then
-        # The broker does not need the JMS client's classes.
-        grep -v io/epona/jms/ "$trial/classes" >"$trial/kept"
-        if "$java/bin/java" "@$common" -Xshare:dump "-XX:SharedClassListFile=$trial/kept" \
-            "-XX:SharedArchiveFile=$trial/archive" -cp "$jars" </dev/null >>"$trial/log" 2>&1; then
-            mv -f "$trial/archive" "$archive"
-            printf '"%s"\n' -Xlog:cds=off "-XX:SharedArchiveFile=$archive" >>"$trial/options"
-        fi
-    fi
-    mv -f "$trial/options" "$options"
-    rm -rf "$trial"
+# Sets entry to the path, without a suffix, of the files in $cache that are valid for this Java, this location and these jars.
+# The JVM alone would not detect a changed jar of the same size, because every build gives its jars the same timestamp.
+find_cache_entry() {
+    key=$({
+        set -f -- "$java/release" "$common"
+        IFS=:
+        for jar in $jars; do
+            case ${jar##*/} in epona-*) set -- "$@" "$jar" ;; esac
+        done
+        echo "$java $jars"
+        exec cksum "$@" 2>/dev/null
+    } | cksum)
+    entry=$cache/${key%% *}
 }
 
-# Sets options to the options file for this Java. The file $common has the options for every Java, and jars is the class path,
-# mostly from the directory $lib. The directory $1 caches the generated files if it is writable.
+is_cache_writable() {
+    mkdir -p "$cache" 2>/dev/null && [ -w "$cache" ]
+}
+
+# Runs train.sh, below the command in the arguments if there is one. The variables are for the real broker and its supervisor.
+train() {
+    exec env -i "PATH=$PATH" "LC_ALL=${LC_ALL:-${LC_CTYPE:-${LANG:-}}}" "$@" \
+        sh "${common%/*}/train.sh" "$java" "$common" "$jars" "$cache"
+}
+
+# The command --fill-cache. Deletes the files for other Java installations and builds first.
+fill_cache() {
+    if ! is_cache_writable; then
+        echo "epona: cannot write to the cache: directory=$cache" >&2
+        exit 1
+    fi
+    find_cache_entry
+    find "$cache/" -maxdepth 1 -name '[0-9]*' ! -name "${entry##*/}.*" -exec rm -f {} +
+    train
+}
+
+# Succeeds if a training, which needs almost 1 GiB, takes nothing from a broker: a priority does not protect a cgroup's quotas.
+has_spare_resources() {
+    # The files of a container do not outlast its first process.
+    [ "$$" != 1 ] || return
+    available=$(sed -n 's/^MemAvailable: *\([0-9]*\).*/\1/p' /proc/meminfo) || true
+    [ "${available:-2097152}" -ge 2097152 ] || return
+    for group in $(sed -n 's/^0:://p; s|^[0-9]*:memory:|/memory|p' /proc/self/cgroup) /; do
+        while :; do
+            for file in memory.max memory.high memory.limit_in_bytes; do
+                ! read -r limit <"/sys/fs/cgroup$group/$file" || [ "$limit" = max ] || [ "$limit" -ge 4294967296 ] || return
+            done
+            ! read -r limit _ <"/sys/fs/cgroup$group/cpu.max" || [ "$limit" = max ] || return
+            [ -n "$group" ] || break
+            group=${group%/*}
+        done
+    done
+} 2>/dev/null
+
+# Starts a training that outlives this command. It waits for a quarter of an hour after another, as the jars of a clone may change
+# all the time, and for a day after a failure.
+train_in_background() {
+    is_cache_writable || return 0
+    recent=$(find "$cache/" -maxdepth 1 '(' -name started -mmin -15 -o -name "${entry##*/}.failed" -mtime -1 ')') || return 0
+    if [ -z "$recent" ] && has_spare_resources && touch "$cache/started"; then
+        (cd / && (train nice -n 19 &)) || true
+    fi
+} </dev/null >/dev/null 2>&1 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&-
+
+# Sets options to the file with the JVM options for the command $1. It names the best cache that there is.
 find_options() {
-    # The cache is valid only for this Java, this location and these jars. The JVM alone would not detect a changed jar of the
-    # same size, because every build gives its jars the same timestamp.
-    key=$({ cat "$java/release" 2>/dev/null || true; echo "$java $jars"; cksum "$common" "$lib"/epona-*; } | cksum | cut -d ' ' -f 1)
-    options=$1/$key.options
-    archive=$1/$key.jsa
-    [ -f "$options" ] || prepare "$1"
-    [ -f "$options" ] || options=$common
+    find_cache_entry
+    # The JVM rejects a cache if a jar has been written again, even with the same content.
+    # shellcheck disable=SC3013 # POSIX has -nt since 2024, and every shell had it before
+    if [ -s "$entry.aot" ] && [ -s "$entry.jsa" ] && [ ! "${jars%%:*}" -nt "$entry.aot" ]; then
+        :
+    elif [ "${1:-}" != perf ]; then
+        train_in_background
+    elif [ ! -e "$entry.failed" ] && is_cache_writable; then
+        # The harness measures a broker that has its cache, on a quiet machine.
+        (train) 2>/dev/null || true
+    fi
+    options=$common
+    # With these options, or perhaps those in a file, the JVM would ignore the AOT cache or refuse to start.
+    case ${1:-}:" $user_options ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
+        *-XX:AOT*) return ;;
+        *-Xshare* | *-XX:Shared* | *-XX:DumpLoaded* | *-XX:ArchiveClasses* | *-XX:VMOptionsFile* | *-XX:Flags* | *[[:space:]]@*) kinds=jsa ;;
+        *-agent* | *-javaagent* | *-Xrun* | *-Dcom.sun.management* | *FlightRecord* | *[[:space:]]--*) kinds=jsa ;;
+        run:* | perf:*) kinds='jsa aot' ;;
+        *) kinds=jsa ;;
+    esac
+    for kind in $kinds; do
+        if [ -r "$entry.$kind" ] && [ -r "$entry.$kind.options" ]; then
+            options=$entry.$kind.options
+        fi
+    done
+}
+
+# Succeeds if the command $1 is over before the optimizing compiler could repay its CPU time.
+is_brief() {
+    case ${1:-} in
+        run | send | receive | messages | backup | restore | journal | site | shards | bridge | migrate | demo | perf) return 1 ;;
+    esac
 }
 
 # Succeeds if the arguments start a broker.
@@ -125,6 +202,7 @@ find_user_options() {
         return
     fi
     user_options=
+    ! is_brief "$@" || user_options=-XX:TieredStopAtLevel=1
     for option in $value; do
         case $option in
             -XX:MaxRAM* | -XX:MaxHeapSize=* | -XX:MaxDirectMemorySize=* | -XX:+UseSerialGC | -XX:TieredStopAtLevel=*) ;;

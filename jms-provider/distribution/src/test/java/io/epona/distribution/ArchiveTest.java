@@ -57,6 +57,21 @@ class ArchiveTest {
         Path bin = Files.createSymbolicLink(directory.resolve("commands"), inner.resolve("bin"));
         epona = Files.createSymbolicLink(directory.resolve("epona"), bin.resolve("epona"))
                 .toString();
+        ShellCommand.run(directory, epona, "--fill-cache");
+    }
+
+    @Test
+    void shouldStartWithItsAotCacheAndSayNothingOfATruncatedOne() throws IOException, InterruptedException {
+        String script = """
+                cd "$1/cache" && cache=$(echo *.aot) && cp "$cache" whole
+                trap 'mv -f whole "$cache"' EXIT
+                EPONA_CLI_JAVA_OPTS=-Xlog:class+load "$0" run --print-config | grep -c 'EponaCli source: shared'
+                head -c 30000000 whole >part && mv -f part "$cache"
+                "$0" run --version 2>&1""";
+
+        assertLinesMatch(
+                List.of("1", "Epona .* on Java .*"),
+                ShellCommand.run(scratch, "sh", "-ec", script, epona, home.toString()));
     }
 
     @Test

@@ -13,6 +13,7 @@ record ContainerImage(Path home, List<String> instructions) {
     static ContainerImage unpack(Path directory) throws IOException, InterruptedException {
         Path home = Files.createDirectories(directory.resolve("archive"));
         ShellCommand.run(directory, "tar", "xzf", System.getProperty("epona.archive"), "--strip=1", "-C", "archive");
+        ReleaseFiles.preventTraining(home);
         return new ContainerImage(home, Files.readAllLines(home.resolve("Containerfile")));
     }
 

@@ -60,6 +60,7 @@ class InstalledHarnessTest {
 
     private void install() throws IOException, InterruptedException {
         ShellCommand.run(directory, "tar", "xzf", System.getProperty("epona.archive"), "--strip-components=1");
+        ReleaseFiles.preventTraining(directory);
         epona = directory.resolve("bin/epona").toString();
         ShellCommand.run(directory, epona, "init", "broker", "--port", Integer.toString(Ports.nextRange(3)));
         Files.writeString(directory.resolve("password.txt"), PASSWORD + "\n");

@@ -17,7 +17,9 @@ record PodmanImage(Path home, IsolatedHost host) implements AutoCloseable {
     /** Returns the archive's directory. */
     static Path unpack(Path directory) throws IOException, InterruptedException {
         ShellCommand.run(directory, "tar", "xzf", System.getProperty("epona.archive"));
-        return directory.resolve("epona-" + BuildVersion.text());
+        Path home = directory.resolve("epona-" + BuildVersion.text());
+        ReleaseFiles.preventTraining(home);
+        return home;
     }
 
     /** Skips the test without root, Podman or the root file system. */

@@ -2,6 +2,8 @@ package io.epona.distribution;
 
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
@@ -26,5 +28,10 @@ final class ReleaseFiles {
         String path = System.getProperty(property);
         assertNotNull(path, "this test needs the release files; add -Prelease -Dgpg.skip: property=" + property);
         return Path.of(path);
+    }
+
+    /** Makes the cache of an unpacked archive unwritable, also for root, so that no training outlives a test. */
+    static void preventTraining(Path home) throws IOException {
+        Files.writeString(home.resolve("cache"), "");
     }
 }

@@ -50,7 +50,7 @@ final class SandboxRelease implements AutoCloseable {
 
     /** Runs the commands of the manual, and puts each Secret into a directory. */
     static void createSecrets(Path directory, ContainerImage image) throws IOException, InterruptedException {
-        // Without the launcher, which would take longer to fill its cache than these commands take.
+        // Without the launcher, which has no cache here.
         String script = """
                 epona() { "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -cp "$0/lib/*" io.epona.server.cli.EponaCli "$@"; }
                 mkdir epona-users epona-tls

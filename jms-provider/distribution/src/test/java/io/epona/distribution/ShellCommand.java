@@ -16,7 +16,8 @@ import java.util.Map;
 
 /** A command as a user types it, in a process of its own; what it writes goes to files. */
 final class ShellCommand implements AutoCloseable {
-    private static final long LIMIT_MS = 120_000;
+    /** An installation includes the launcher's training runs. */
+    private static final long LIMIT_MS = 240_000;
 
     private final ChildProcess process;
 

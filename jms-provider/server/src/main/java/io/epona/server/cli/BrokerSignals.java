@@ -68,6 +68,13 @@ final class BrokerSignals implements Runnable {
         }
     }
 
+    /** Shuts the broker down gracefully, but leaves the process running. */
+    void stop() {
+        if (awaitStart()) {
+            shutdown.close().run();
+        }
+    }
+
     /** The shutdown hook. */
     @Override
     public void run() {

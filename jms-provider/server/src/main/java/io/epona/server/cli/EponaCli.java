@@ -15,6 +15,7 @@ import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -150,11 +151,7 @@ public final class EponaCli implements StandardStreams.Owner {
 
     private static CommandLine commandLine(EponaCli cli, String... arguments) {
         CommandLine line = new CommandLine(cli);
-        // Register only the named command: introspecting all of them takes a third of the startup time.
-        Map<String, Class<?>> commands = CommandGroup.allCommands();
-        Class<?> named = arguments.length == 0 ? null : commands.get(arguments[0]);
-        boolean needsAll = named == null || named == CliHelpCommand.class;
-        (needsAll ? commands.values() : List.of(named)).forEach(line::addSubcommand);
+        neededCommands(arguments).forEach(line::addSubcommand);
         applyHelpStyle(line.getCommandSpec());
         line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
         line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandGroup::render);
@@ -171,6 +168,16 @@ public final class EponaCli implements StandardStreams.Owner {
                 .setExecutionStrategy(EponaCli::dispatch)
                 .setParameterExceptionHandler(CommandErrorReporter::onUsage)
                 .setExecutionExceptionHandler(CommandErrorReporter::onFailure);
+    }
+
+    /** Introspecting all commands would take most of the startup time. */
+    private static Collection<Class<?>> neededCommands(String... arguments) {
+        if (arguments.length == 1 && List.of("--version", "-V").contains(arguments[0])) {
+            return List.of();
+        }
+        Map<String, Class<?>> commands = CommandGroup.allCommands();
+        Class<?> named = arguments.length == 0 ? null : commands.get(arguments[0]);
+        return named == null || named == CliHelpCommand.class ? commands.values() : List.of(named);
     }
 
     private static void applyHelpStyle(CommandSpec command) {

@@ -80,7 +80,8 @@ public final class QuickJvm {
                 "-XX:DumpLoadedClassList=" + classes,
                 "-cp",
                 CLASS_PATH,
-                "io.epona.server.cli.CdsTrainingRun",
+                "io.epona.server.cli.TrainingRun",
+                "classes",
                 data.toString());
         Files.write(classes, xaClasses(), StandardOpenOption.APPEND);
         run(
