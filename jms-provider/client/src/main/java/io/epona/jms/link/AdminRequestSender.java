@@ -268,8 +268,7 @@ public final class AdminRequestSender {
         }
     }
 
-    private <R> R await(AdminRequest<R> request, Mode mode, RequestsAwaitingResponse.Request sent)
-            throws JMSException {
+    private <R> R await(AdminRequest<R> request, Mode mode, RequestsAwaitingResponse.Request sent) throws JMSException {
         lock.lock();
         try {
             if (mode == Mode.OPTIONAL) {

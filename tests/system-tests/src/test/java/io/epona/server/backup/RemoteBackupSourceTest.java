@@ -21,15 +21,18 @@ import org.junit.jupiter.api.io.TempDir;
 class RemoteBackupSourceTest {
     @Test
     void shouldReturnTheChunksThatAreAskedForAfterReadingAheadOfOthers(@TempDir Path data) throws Exception {
-        try (EponaBroker broker = EponaBroker.builder().dataDirectory(data).port(0).start();
+        try (EponaBroker broker =
+                        EponaBroker.builder().dataDirectory(data).port(0).start();
                 RemoteBackupSource source = new RemoteBackupSource(
                         BrokerUriAndCredentials.withoutFactory(EponaUri.parse(broker.uri()), Credentials.ANONYMOUS))) {
             assertEquals(
                     0,
-                    CliResult.exitCodeOf("send", "queue://a", "--count", "100", "--size", "99999", "--url", broker.uri()));
+                    CliResult.exitCodeOf(
+                            "send", "queue://a", "--count", "100", "--size", "99999", "--url", broker.uri()));
             BackupSnapshot snapshot = source.begin();
             // The first segment is short.
-            long start = source.read(new BackupRange(snapshot.id(), snapshot.start(), 0, false)).nextSegment();
+            long start = source.read(new BackupRange(snapshot.id(), snapshot.start(), 0, false))
+                    .nextSegment();
             int length = (int) (snapshot.end() - start);
             assertTrue(length > (BackupRange.MAX_PENDING_CHUNKS + 1) * BackupRange.MAX_CHUNK_LENGTH);
             source.read(new BackupRange(snapshot.id(), start + 1, length - 1, false));
