@@ -81,7 +81,6 @@ meth public io.epona.protocol.tls.TlsFiles files()
 meth public java.lang.String hostName()
 meth public javax.net.ssl.SSLContext context()
 meth public javax.net.ssl.SSLContext readFiles() throws io.epona.protocol.tls.TlsException
-meth public javax.net.ssl.SSLEngine engine(java.lang.String,int) throws io.epona.protocol.tls.TlsException
 meth public javax.net.ssl.SSLSocket socket(java.net.Socket,java.lang.String) throws io.epona.protocol.tls.TlsException,java.io.IOException
 supr java.lang.Record
 

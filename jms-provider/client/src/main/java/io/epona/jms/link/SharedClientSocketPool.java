@@ -46,7 +46,7 @@ final class SharedClientSocketPool {
 
         private SSLEngine engine(ClientTlsContexts contexts) {
             try {
-                return tls.engine(host, address.getPort(), contexts);
+                return contexts.engine(tls, host, address.getPort());
             } catch (TlsException e) {
                 throw new CompletionException(e);
             }

@@ -24,14 +24,8 @@ public record ClientTls(TlsFiles files, String hostName, SSLContext context) {
         this(files, hostName, null);
     }
 
-    /**
-     * Creates the engine for a new connection. Reads the files each time, so that renewed certificates apply at once.
-     *
-     * @param host the broker's name in the URI
-     * @param contexts has the session to resume, if the files are unchanged
-     * @throws TlsException if one of the files cannot be used
-     */
-    public SSLEngine engine(String host, int port, ClientTlsContexts contexts) throws TlsException {
+    /** See {@link ClientTlsContexts#engine}. */
+    SSLEngine engine(String host, int port, ClientTlsContexts contexts) throws TlsException {
         SSLContext source = context == null ? contexts.of(files) : context;
         SSLEngine engine = source.createSSLEngine(hostName == null ? host : hostName, port);
         engine.setUseClientMode(true);
@@ -39,7 +33,7 @@ public record ClientTls(TlsFiles files, String hostName, SSLContext context) {
         return engine;
     }
 
-    /** Like {@link #engine}, for a blocking socket that is connected. It resumes no session. */
+    /** Secures a blocking socket that is connected. Reads the files each time, and resumes no session. */
     public SSLSocket socket(Socket connected, String host) throws TlsException, IOException {
         SSLContext source = context == null ? readFiles() : context;
         SSLSocket socket = (SSLSocket) source.getSocketFactory()

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 
 /**
  * The contexts that a client has built from files, so that its next sockets resume their TLS sessions. A context is
@@ -38,6 +39,16 @@ public final class ClientTlsContexts {
             }
             return sessions.context();
         }
+    }
+
+    /**
+     * Creates the engine for a new socket. Reads the files each time, so that renewed certificates apply at once.
+     *
+     * @param host the broker's name in the URI
+     * @throws TlsException if one of the files cannot be used
+     */
+    public SSLEngine engine(ClientTls tls, String host, int port) throws TlsException {
+        return tls.engine(host, port, this);
     }
 
     /** Reads the files, and returns the context for what they contain. */

@@ -91,7 +91,7 @@ class TlsResumptionTest {
     }
 
     private Handshake shakeHands(ClientTls client, String hostName, int port, SSLContext peer) throws Exception {
-        SSLEngine connecting = client.engine(hostName, port, contexts);
+        SSLEngine connecting = contexts.engine(client, hostName, port);
         SSLEngine accepting = peer.createSSLEngine();
         ByteBuffer toServer = ByteBuffer.allocate(BUFFER_LENGTH);
         ByteBuffer toClient = ByteBuffer.allocate(BUFFER_LENGTH);
