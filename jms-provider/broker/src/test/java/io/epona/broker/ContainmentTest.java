@@ -9,6 +9,7 @@ import io.epona.broker.core.transport.BrokerTransport;
 import io.epona.broker.settings.Budgets;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.BrowsedDecoder;
 import io.epona.protocol.wire.CreateScheduleEncoder;
 import io.epona.protocol.wire.DestinationKind;
@@ -17,6 +18,7 @@ import io.epona.protocol.wire.InspectEncoder;
 import io.epona.protocol.wire.ListBranchesEncoder;
 import io.epona.protocol.wire.ListDestinationsEncoder;
 import io.epona.protocol.wire.ListSubscriptionsEncoder;
+import io.epona.protocol.wire.MessageEncoder;
 import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.protocol.wire.PurgeMessagesEncoder;
@@ -63,6 +65,13 @@ class ContainmentTest {
     @Test
     @ExpectsBackgroundFailure("planted")
     void shouldFailAPurgeThatHasRemovedNothingYet() throws IOException {
+        // The search reads the clock only for a message that can expire.
+        byte[] expiring = WireClient.message("q", "expiring");
+        NioBuffer content = new NioBuffer();
+        content.wrap(expiring);
+        new MessageEncoder().wrap(content, Protocol.HEADER_LENGTH).expirationMs(60_000);
+        socket.client().send(1, 3, false, expiring);
+        socket.take();
         request("purge");
         broker.core().endCycle();
         broker.onNextTime(BUG);
