@@ -48,13 +48,13 @@ class ReceiveAndPrintLoopTest {
 
     @Test
     void shouldAcknowledgeInBatchesWhileMoreIsAvailable() throws JMSException, CommandFailedException {
-        for (int i = 0; i < 101; i++) {
+        for (int i = 0; i < 1_001; i++) {
             bodies.add("x");
         }
 
         loop(written, false, progress, Long.MAX_VALUE, TIMEOUT_MS).run(consumer());
 
-        assertEquals(List.of("x\n".repeat(100), "x\n".repeat(101)), acknowledged);
+        assertEquals(List.of("x\n".repeat(1_000), "x\n".repeat(1_001)), acknowledged);
     }
 
     @Test
