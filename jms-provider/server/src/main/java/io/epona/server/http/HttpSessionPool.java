@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The JMS sessions of one HTTP login, each with its own connection. A session serves one request at a time, and only
- * for a second after it was opened, since its connection counts against the user's quota. Thread-safe.
+ * for a second after it was opened. Thread-safe.
  */
 public final class HttpSessionPool {
     private static final Logger LOGGER = LoggerFactory.getLogger(HttpSessionPool.class);
@@ -63,6 +63,7 @@ public final class HttpSessionPool {
         }
     }
 
+    /** @param timer null to close each session after its request */
     HttpSessionPool(Connector connector, ScheduledExecutorService timer) {
         this.connector = connector;
         this.timer = timer;
@@ -77,6 +78,10 @@ public final class HttpSessionPool {
             discard(known);
         }
         Lease lease = new Lease((EponaConnection) connector.connect());
+        if (timer == null) {
+            expire(lease);
+            return lease;
+        }
         try {
             timer.schedule(() -> expire(lease), LIFETIME_MS, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException _) {

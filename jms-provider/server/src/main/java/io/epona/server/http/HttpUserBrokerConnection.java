@@ -30,7 +30,10 @@ public final class HttpUserBrokerConnection implements AutoCloseable {
     /** One for the cache, and one for each request in progress: a streamed response may outlast the cache entry. */
     private final AtomicInteger references = new AtomicInteger(1);
 
-    /** @param user null for anonymous access */
+    /**
+     * @param user null for anonymous access
+     * @param timer null to keep no idle sessions
+     */
     HttpUserBrokerConnection(String uri, String user, String password, ScheduledExecutorService timer)
             throws JMSException {
         this(uri, user, password, timer, () -> {});
@@ -70,14 +73,11 @@ public final class HttpUserBrokerConnection implements AutoCloseable {
 
     /** Opens a JMS connection, which the caller must close. */
     public Connection connect() throws JMSException {
-        // The user's quota may have room for only one.
-        sessions.clear();
         return BrokerLogin.connect(uri, user, password);
     }
 
     /** Returns a client for listing and resolving XA branches. */
     public XaAdminClient transactions() throws JMSException {
-        sessions.clear();
         return XaAdminClient.of(EponaUri.parse(uri), user, password);
     }
 

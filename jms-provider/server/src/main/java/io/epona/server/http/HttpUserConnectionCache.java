@@ -2,6 +2,7 @@ package io.epona.server.http;
 
 import io.epona.broker.EponaBroker;
 import io.epona.broker.replica.ClusterView;
+import io.epona.broker.users.Quota;
 import io.epona.broker.users.User;
 import io.epona.broker.users.Users;
 import io.epona.protocol.ErrorCode;
@@ -13,8 +14,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Caches the broker connections of recent HTTP callers. The broker verifies passwords, which is slow, so requests with
@@ -83,7 +86,15 @@ final class HttpUserConnectionCache implements AutoCloseable {
                         .orElse("");
         return acquire(
                 List.of(peer.address(), fingerprints.of(credentials), login, fromDirectory.map(User::roles)),
-                () -> connect(credentials, peer.address(), login));
+                () -> connect(credentials, peer.address(), login, fromDirectory));
+    }
+
+    /** Null if a quota limits the user's connections, since an idle session would take one from an application. */
+    private ScheduledExecutorService sessionTimer(Function<Users, User> caller) {
+        boolean isLimited = users().filter(
+                        users -> users.quotasOf(caller.apply(users)).containsKey(Quota.CONNECTIONS))
+                .isPresent();
+        return isLimited ? null : cleaner;
     }
 
     private Optional<User> directoryUser(String header, HttpPeer peer) throws HttpException {
@@ -108,7 +119,7 @@ final class HttpUserConnectionCache implements AutoCloseable {
                     .orElseThrow(() -> new HttpException(HttpException.UNAVAILABLE, local.unavailability()));
             try {
                 return new HttpUserBrokerConnection(
-                        broker.monitorVmUri() + "?resumeTimeoutMs=1000&shardRouting=0", null, null, cleaner);
+                        broker.monitorVmUri() + "?resumeTimeoutMs=1000&shardRouting=0", null, null, null);
             } catch (JMSException e) {
                 throw toHttpException(e, true);
             }
@@ -165,23 +176,27 @@ final class HttpUserConnectionCache implements AutoCloseable {
 
     /** The broker maps the certificate to a user, as it does on its own TLS port. */
     private HttpUserBrokerConnection connect(HttpPeer peer, String options) throws HttpException {
+        ScheduledExecutorService timer = sessionTimer(users -> users.ofCertificate(peer.certificateNames()));
         InJvmCertificateAlias alias =
                 InJvmCertificateAlias.open(vmName + "/" + peer.address(), peer.certificateNames());
         try {
-            return new HttpUserBrokerConnection("vm://" + alias.name() + options, null, null, cleaner, alias::close);
+            return new HttpUserBrokerConnection("vm://" + alias.name() + options, null, null, timer, alias::close);
         } catch (JMSException e) {
             alias.close();
             throw toHttpException(e, true);
         }
     }
 
-    private HttpUserBrokerConnection connect(String header, String address, String options) throws HttpException {
+    private HttpUserBrokerConnection connect(
+            String header, String address, String options, Optional<User> fromDirectory) throws HttpException {
         HttpCredentials credentials = credentials(header);
         throttle.check(address, credentials.user());
+        ScheduledExecutorService timer = sessionTimer(
+                users -> credentials.isAnonymous() ? null : fromDirectory.orElse(users.user(credentials.user())));
         try {
             String uri = "vm://" + vmName + "/" + address + options + "&sendTimeoutMs=" + SEND_TIMEOUT_MS;
             HttpUserBrokerConnection connection =
-                    new HttpUserBrokerConnection(uri, credentials.user(), credentials.password(), cleaner);
+                    new HttpUserBrokerConnection(uri, credentials.user(), credentials.password(), timer);
             throttle.onSuccess(address, credentials.user());
             return connection;
         } catch (JMSException e) {

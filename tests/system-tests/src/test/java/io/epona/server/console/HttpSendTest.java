@@ -150,6 +150,24 @@ class HttpSendTest {
         }
     }
 
+    @Test
+    void shouldLeaveAQuotasConnectionToTheUsersApplication(@TempDir Path directory) throws Exception {
+        Path users = directory.resolve("users.txt");
+        HttpBrokerFixture.addUser(users, "alice", "shop");
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(users)
+                .withRights(Files.writeString(directory.resolve("rights.txt"), "allow shop all queue://orders\n"))
+                .withQuotas(Files.writeString(directory.resolve("quotas.txt"), "user:alice connections=2\n"))
+                .start()) {
+            assertEquals(200, rig.post(SEND, "alice", BODY).statusCode());
+
+            try (JMSContext context =
+                    new EponaConnectionFactory(rig.broker().uri()).createContext("alice", HttpBrokerFixture.PASSWORD)) {
+                JMSConsumer consumer = context.createConsumer(context.createQueue("orders"));
+                assertEquals("saddle", consumer.receiveBody(String.class, TIMEOUT_MS));
+            }
+        }
+    }
+
     private static Set<String> connections(EponaAdmin admin) {
         Set<String> ids = new HashSet<>();
         assertDoesNotThrow(() ->

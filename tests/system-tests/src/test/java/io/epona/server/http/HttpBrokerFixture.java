@@ -82,6 +82,11 @@ public final class HttpBrokerFixture implements AutoCloseable {
         return this;
     }
 
+    public HttpBrokerFixture withQuotas(Path file) throws Exception {
+        configuration.override(ConfigKey.QUOTAS, file);
+        return this;
+    }
+
     public HttpBrokerFixture start() throws Exception {
         broker = BrokerConfigurer.builder(configuration).vmName(http.vmName()).start();
         http.onStarted(broker);
