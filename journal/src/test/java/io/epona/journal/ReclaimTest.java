@@ -35,6 +35,13 @@ class ReclaimTest {
         }
     }
 
+    /** A new write buffer evicts the durable ones. The last one has up to an eighth of its record's length to spare. */
+    private static void evictFromMemory(TestJournal journal) throws Exception {
+        journal.flushAndAwait();
+        journal.appendGroup(BODY_LENGTH / 8);
+        journal.flushAndAwait();
+    }
+
     private static List<ExpectedRecord> walk(TestJournal journal, long position, long limit) {
         List<ExpectedRecord> found = new ArrayList<>();
         JournalRecordView view = new JournalRecordView();
@@ -329,9 +336,7 @@ class ReclaimTest {
     void shouldSkipToTheNextSegmentIfNothingIntactFollowsTheDamage() throws Exception {
         try (TestJournal test = TestJournal.open(disk, TestJournal.config().build())) {
             appendSegments(test, 3);
-            test.flushAndAwait();
-            test.appendGroup(1);
-            test.flushAndAwait();
+            evictFromMemory(test);
             long start = test.appended.get(1).position();
             disk.open(SegmentHeader.fileName(0))
                     .write(start, java.nio.ByteBuffer.allocate((int) (SEGMENT_LENGTH - start)));
@@ -355,10 +360,7 @@ class ReclaimTest {
         JournalConfig config = TestJournal.config().build();
         try (TestJournal test = TestJournal.open(disk, config)) {
             appendSegments(test, 2);
-            test.flushAndAwait();
-            // Evicts the earlier records from memory.
-            test.appendGroup(1);
-            test.flushAndAwait();
+            evictFromMemory(test);
             ExpectedRecord damaged = test.appended.get(1);
             disk.open(SegmentHeader.fileName(0)).write(damaged.position() + 50, java.nio.ByteBuffer.allocate(8));
 
