@@ -89,7 +89,9 @@ public final class OfflineMessageImporter implements AutoCloseable {
     private OfflineMessageImporter(Path directory, long nowMs) throws JournalOpenException {
         this.nowMs = nowMs;
         BrokerRecovery recovery = new BrokerRecovery(state);
-        writer = BlockingJournalWriter.open(JournalConfig.builder(directory).build(), new JournalRecoveryHandler() {
+        // An import delivers nothing, so it keeps no durable records in direct memory.
+        JournalConfig config = JournalConfig.builder(directory).hotTailLength(0).build();
+        writer = BlockingJournalWriter.open(config, new JournalRecoveryHandler() {
             @Override
             public void onRecord(JournalRecordView view) {
                 try {
