@@ -31,7 +31,7 @@ public final class EponaBytesMessage extends EponaMessage implements BytesMessag
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-    /** Has the body from {@link #start} on. It is only ever appended to, since sends share the bytes so far. */
+    /** The body starts at {@link #start}. The array is append-only, because pending sends refer to it. */
     private byte[] content = ByteArraySlice.EMPTY.array();
 
     private int start;

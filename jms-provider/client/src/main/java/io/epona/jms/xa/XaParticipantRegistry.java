@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 public final class XaParticipantRegistry {
     private final Map<BranchXid, Members> branches = new HashMap<>();
-    /** Has no entry for a session without branches. */
+    /** A session without branches has no entry in this map. */
     private final Map<SessionXaBranches, Set<BranchXid>> bySession = new HashMap<>();
 
     /** The participants of one branch. */

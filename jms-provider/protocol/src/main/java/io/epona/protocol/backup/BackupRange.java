@@ -17,7 +17,7 @@ public record BackupRange(long snapshot, long position, int maxLength, boolean i
     /** The most chunks that a client requests at a time. */
     public static final int MAX_PENDING_CHUNKS = 4;
 
-    /** What follows the first chunk of this range's bytes; null if there is nothing, or the digest is wanted. */
+    /** Returns the range after the first chunk; null if this one is a single chunk, or asks for a digest. */
     public BackupRange afterFirstChunk() {
         return isDigest || maxLength <= MAX_CHUNK_LENGTH
                 ? null

@@ -18,7 +18,7 @@ public final class ClientTlsContexts {
     /** In the order of their last use. */
     private final Map<TlsFiles, Entry> entries = new LinkedHashMap<>();
 
-    /** Has its own lock, so that files on a slow disk delay only their own connections. */
+    /** Each entry has its own lock, so that files on a slow disk delay only their own connections. */
     private static final class Entry {
         private List<Object> content;
         private Instant validUntil;
