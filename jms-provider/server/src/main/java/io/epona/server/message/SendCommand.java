@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
         },
         exitCodeList = {"0:all messages confirmed", "1:some messages not confirmed", "2:usage error"})
 public final class SendCommand implements Callable<Integer> {
-    private static final int DEFAULT_WINDOW = 256;
+    private static final int DEFAULT_WINDOW = 4_096;
 
     @Spec
     private CommandSpec spec;
@@ -79,7 +79,7 @@ public final class SendCommand implements Callable<Integer> {
         @Option(
                 names = "--window",
                 paramLabel = "N",
-                description = "Maximum number of unconfirmed messages (default: 256).")
+                description = "Maximum number of unconfirmed messages (default: 4096).")
         private Integer window;
 
         @Option(names = "--transacted-batch", paramLabel = "N", description = "Send in transactions of N messages.")
