@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
-<!-- The frames between client and broker, and the message they carry. docs/internals/wire-protocol.md describes each one.
+<!-- The frames between client and broker, and the message they carry. docs/internals/wire-protocol.md introduces them.
      Add fields only at the end of a block, with sinceVersion, and never reuse an id. -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.protocol.wire" id="17776" version="31" semanticVersion="1.0" byteOrder="littleEndian" description="Epona wire protocol">
     <types>

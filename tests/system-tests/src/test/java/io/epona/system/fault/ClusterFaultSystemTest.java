@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 /**
  * Seeded faults against three node processes, under the model's operations and a concurrent ledger:
  * first one at a time, and then overlapping. The trial has a process of its own, with its own network and mounts
- * if the machine allows that. The system properties are in docs/internals/testing.md.
+ * if the machine allows that. The system properties are in docs/internals/fault-tests.md.
  */
 @Full
 class ClusterFaultSystemTest {

@@ -5,7 +5,7 @@ import io.epona.testing.Soak;
 import java.util.List;
 
 /**
- * What a trial does, from system properties that docs/internals/testing.md lists.
+ * What a trial does, from system properties that docs/internals/fault-tests.md lists.
  *
  * @param seed from which the rounds take theirs, see {@link FaultModelTrial#nextSeed}
  * @param minutes for which new rounds are started; 0: one round

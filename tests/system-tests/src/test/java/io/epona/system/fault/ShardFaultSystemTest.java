@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * The cluster fault test with Raft groups as shards. Clients enter through each, and their ledgers' queues are
  * partitioned. Each step injects a fault into all groups at once, while these queues move. The system properties are in
- * docs/internals/testing.md.
+ * docs/internals/fault-tests.md.
  */
 @Full
 class ShardFaultSystemTest {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /**
  * Power losses and failed writes under real file systems, for a single broker and for three nodes. Each seed is a
- * {@link PowerLossTrial}, in a process with its own network and mounts. See docs/internals/testing.md.
+ * {@link PowerLossTrial}, in a process with its own network and mounts. See docs/internals/fault-tests.md.
  */
 @Full
 class PowerLossSystemTest {

@@ -12,6 +12,17 @@ import java.util.TreeMap;
 /**
  * Adds the crash of a consumer to the {@link CrashCounts} of its messages, and decides which of them use up a delivery
  * attempt. Event loop only.
+ *
+ * <p>A rollback is no crash, and neither is an outage after which the client resumes. For a client that reports its
+ * demand, the crashes that a message meets have these effects:
+ *
+ * <ol>
+ *   <li>The first only flags the messages, since healthy workers are killed too.
+ *   <li>The second and third make the oldest delivery suspected, unless other consumers of the connection had
+ *       deliveries. After the third, the messages are delivered one at a time, as the application asks for them.
+ *   <li>The fourth makes the message that the application had asked for last suspected, and isolates it from then on.
+ *   <li>A crash with an isolated message is a failed attempt if the connection had no other message.
+ * </ol>
  */
 final class CrashBlame {
     /** The application works on the oldest deliveries, so a crash is not counted for the rest of a long prefetch. */

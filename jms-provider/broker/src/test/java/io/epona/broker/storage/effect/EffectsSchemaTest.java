@@ -48,7 +48,7 @@ class EffectsSchemaTest {
                 recordedLayout(version),
                 layout(Files.readString(SCHEMA), version),
                 "the layout of a released version must not change: give what is new a sinceVersion that no release has,"
-                        + " and list it in that version's layout file (see docs/internals/effects.md)");
+                        + " and list it in that version's layout file (see docs/internals/extending.md)");
     }
 
     @Test
