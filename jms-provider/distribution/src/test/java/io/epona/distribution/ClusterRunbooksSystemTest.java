@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Full
 class ClusterRunbooksSystemTest {
     private static final String PAGE = "cluster-runbooks.md#";
-    private static final String RECOVERY_PAGE = "cluster-recovery.md#";
     private static final String RESTART = "Restart a node";
     private static final String MEMBERS = "Change the members offline";
     private static final String MOVE = "Move a node";
@@ -83,7 +82,7 @@ class ClusterRunbooksSystemTest {
     }
 
     @Test
-    @Follows({RECOVERY_PAGE + RESTORE, RECOVERY_PAGE + RESCUE, PAGE + SINGLE, PAGE + SEED})
+    @Follows({PAGE + RESTORE, PAGE + RESCUE, PAGE + SINGLE, PAGE + SEED})
     void shouldRestoreThenRescueDivergedDataThenGoBackToASingleBrokerAndGrowAgain() throws Exception {
         cluster.node(1).run(manual.block(RESTORE, 1));
         cluster.runOnAll(manual.block(RESTORE, 2));
@@ -153,7 +152,7 @@ class ClusterRunbooksSystemTest {
     }
 
     @Test
-    @Follows({PAGE + RESTART, PAGE + "Upgrade", PAGE + "Replace a node", RECOVERY_PAGE + LOST_MAJORITY})
+    @Follows({PAGE + RESTART, PAGE + "Upgrade", PAGE + "Replace a node", PAGE + LOST_MAJORITY})
     void shouldRestartUpgradeAndReplaceNodesAndSurviveTheLossOfTwo() throws Exception {
         restart(cluster.node(0));
         for (String step : List.of(manual.block("Upgrade", 1), manual.block("Replace a node", 1))) {

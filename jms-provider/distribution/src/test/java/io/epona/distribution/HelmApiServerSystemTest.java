@@ -101,7 +101,7 @@ class HelmApiServerSystemTest {
     }
 
     @Test
-    @Follows("kubernetes-maintenance.md#" + GROW)
+    @Follows("kubernetes.md#" + GROW)
     void shouldGrowItsVolumesAndKeepItsPods() throws Exception {
         provideVolumes();
         install(CHART, "storage.className=expandable");

@@ -288,7 +288,7 @@ class HelmReleaseSystemTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
-    @Follows("restore-helm.md#" + RESTORE)
+    @Follows("kubernetes.md#" + RESTORE)
     void shouldRestoreABackup(int replicas) throws Exception {
         Files.createSymbolicLink(directory.resolve("epona-" + BuildVersion.text()), image.home());
         Files.writeString(directory.resolve("installed.yaml"), """

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every command of these pages belongs to a test that runs it. */
+/** Every command of these pages and sections belongs to a test that runs it. */
 class ManualCoverageTest {
     private static final List<String> FOLLOWED = Stream.of(
                     InstallationSystemTest.class, ClusterRunbooksSystemTest.class, HelmReleaseSystemTest.class)
@@ -22,11 +22,15 @@ class ManualCoverageTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"installation.md", "backup.md", "restore-helm.md", "cluster-runbooks.md", "cluster-recovery.md"})
-    void shouldHaveATestForEveryCommandBlock(String page) throws IOException {
+            strings = {"installation.md", "backup.md", "kubernetes.md#Restoring under Helm", "cluster-runbooks.md"})
+    void shouldHaveATestForEveryCommandBlock(String pageOrSection) throws IOException {
+        String[] parts = pageOrSection.split("#");
+        List<ManualBlock> blocks =
+                parts.length == 1 ? ManualBlock.readAll(parts[0]) : ManualBlock.readSection(parts[0], parts[1]);
+
         assertEquals(
                 List.of(),
-                ManualBlock.readAll(page).stream()
+                blocks.stream()
                         .filter(block -> block.hasCommands() && !FOLLOWED.contains(block.section()))
                         .toList());
     }

@@ -125,7 +125,7 @@ class PodmanSystemTest {
     }
 
     @Test
-    @Follows("containers-shards-and-sites.md#Reach the shards from the host")
+    @Follows("containers.md#Reach the shards from the host")
     void shouldJoinShardsThatTheHostReachesByItsHostsFile() throws Exception {
         host.run("echo \"$1\" >>/etc/hosts", manual.block("Reach the shards from the host", 1));
         host.run(

@@ -92,7 +92,8 @@ class QuotaRulesTest {
     @Test
     void shouldGiveTheLimitsThatTheManualShows() throws IOException {
         List<String> page = Files.readAllLines(Path.of("../../docs/operations/quotas.md"));
-        List<String> rest = page.subList(page.indexOf("```") + 1, page.size());
+        List<String> rest =
+                page.stream().dropWhile(line -> !line.startsWith("# who")).toList();
 
         Map<Quota, QuotaLimit> limits = with(rest.subList(0, rest.indexOf("```"))
                         .toArray(String[]::new))

@@ -6,7 +6,7 @@ final class DirectoryKeys {
             "ldap.url",
             "",
             ConfigValueRule.text(),
-            "comma-separated `ldaps://` or, for StartTLS, `ldap://` URLs, which enable [LDAP logins](../operations/directory.md#ldap)");
+            "comma-separated `ldaps://` or, for StartTLS, `ldap://` URLs, which enable [LDAP logins](../operations/authentication.md#ldap)");
     static final ConfigKeyDefinition LDAP_TRUST = new ConfigKeyDefinition(
             "ldap.trust",
             "",
@@ -30,7 +30,7 @@ final class DirectoryKeys {
             "ldap.domainNames",
             "",
             ConfigValueRule.text(),
-            "comma-separated names of an [Active Directory domain](../operations/directory.md#active-directory), with which users may qualify their names");
+            "comma-separated names of an [Active Directory domain](../operations/authentication.md#active-directory), with which users may qualify their names");
     static final ConfigKeyDefinition LDAP_USER_FILTER = new ConfigKeyDefinition(
             "ldap.userFilter", "(objectClass=*)", ConfigValueRule.text(), "filter that a user must also match");
     static final ConfigKeyDefinition LDAP_GROUP_BASE = new ConfigKeyDefinition(
@@ -47,7 +47,7 @@ final class DirectoryKeys {
             "oidc.issuer",
             "",
             ConfigValueRule.text(),
-            "the issuer's `https://` URL, which enables [token logins](../operations/directory.md#openid-connect)");
+            "the issuer's `https://` URL, which enables [token logins](../operations/authentication.md#openid-connect)");
     static final ConfigKeyDefinition OIDC_AUDIENCE = new ConfigKeyDefinition(
             "oidc.audience", "", ConfigValueRule.text(), "value that a token's claim `aud` must contain");
     static final ConfigKeyDefinition OIDC_TRUST = new ConfigKeyDefinition(
@@ -63,12 +63,12 @@ final class DirectoryKeys {
             "oidc.acceptIdTokens",
             "false",
             ConfigValueRule.flag(),
-            "also accept [ID tokens](../operations/directory.md#id-tokens), for an issuer that has no others");
+            "also accept [ID tokens](../operations/authentication.md#openid-connect), for an issuer that has no others");
     static final ConfigKeyDefinition DIRECTORY_ROLES = new ConfigKeyDefinition(
             "directory.roles",
             "",
             ConfigValueRule.text(),
-            "[roles of groups](../operations/directory.md#groups-and-roles), as `role=group;role=group`; a group is a name or a DN");
+            "[roles of groups](../operations/authentication.md#groups-and-roles), as `role=group;role=group`; a group is a name or a DN");
     static final ConfigKeyDefinition DIRECTORY_CACHE_MS = new ConfigKeyDefinition(
             "directory.cacheMs",
             "60000",

@@ -115,7 +115,7 @@ class ShardedSiteRunbookTest {
 
     @Test
     void shouldSwitchOverUnderLoadAndPromoteAtACut() throws Exception {
-        List<String> commands = ManualBlock.readAll("site-shards.md").stream()
+        List<String> commands = ManualBlock.readSection("standby.md", "Shards").stream()
                 .flatMap(block -> block.text().lines())
                 .toList();
         assertEquals(4, commands.size());

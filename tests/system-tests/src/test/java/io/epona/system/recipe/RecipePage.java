@@ -7,10 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
-/** The code blocks of the manual's pages on autoscaling and spooling. */
+/** The code blocks of the manual's pages with the recipes for autoscaling and spooling. */
 final class RecipePage {
-    private static final Path AUTOSCALING = Path.of("../../docs/operations/autoscaling.md");
-    private static final Path SPOOLING = Path.of("../../docs/operations/spooling.md");
+    private static final Path AUTOSCALING = Path.of("../../docs/operations/kubernetes.md");
+    private static final Path SPOOLING = Path.of("../../docs/operations/quotas.md");
     private static final Pattern BLOCK = Pattern.compile("(?s)```\\w+\n(.*?)```");
 
     private RecipePage() {}

@@ -1,6 +1,6 @@
 /**
  * Flow control: decides when a producer waits, and resumes it. The rules are in
- * {@code docs/operations/flow-control.md}, and {@link io.epona.broker.destination.flow.FlowControl} is the entry
+ * {@code docs/operations/quotas.md}, and {@link io.epona.broker.destination.flow.FlowControl} is the entry
  * point. Event loop only.
  *
  * <p>A producer waits for one of three causes, each with its own scope:
