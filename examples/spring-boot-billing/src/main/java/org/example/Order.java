@@ -1,0 +1,3 @@
+package org.example;
+
+record Order(String id, int horses) {}
