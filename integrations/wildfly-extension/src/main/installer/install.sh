@@ -103,7 +103,7 @@ done
 [ -n "$home" ] || { usage >&2 && exit 2; }
 [ -x "$home/bin/jboss-cli.sh" ] || fail "not a WildFly: name the directory that has bin/jboss-cli.sh: directory=$home" 2
 for api in "$home"/modules/system/layers/base/javax/resource/api/main/*.jar; do
-    [ ! -f "$api" ] || fail "this is a Java EE 8 server (javax.*): deploy epona-ra-javax as docs/guide/javax.md says: directory=$home" 2
+    [ ! -f "$api" ] || fail "this is a Java EE 8 server (javax.*): deploy epona-ra-javax as docs/guide/servers.md says: directory=$home" 2
 done
 [ -f "$adapter" ] || fail "resource adapter not found: name it with --adapter: file=$adapter" 2
 case $url in

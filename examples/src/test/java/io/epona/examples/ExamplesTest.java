@@ -11,8 +11,10 @@ import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.NamePattern;
 import io.epona.testing.Full;
+import io.epona.testing.ManualBlock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,6 +24,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the examples in their own directories, where the test summary finds the reports of their tests. */
@@ -121,12 +124,32 @@ class ExamplesTest {
 
     @ParameterizedTest
     @MethodSource("examples")
-    void shouldBeListedInTheManual(Path example) throws IOException {
+    void shouldBeListedInTheReadme(Path example) throws IOException {
         String name = "`examples/" + example.getFileName() + "`";
 
-        assertTrue(
-                Files.readString(ROOT.resolve("../docs/guide/examples.md")).contains(name),
-                "examples.md lacks " + name);
+        assertTrue(Files.readString(ROOT.resolve("README.md")).contains(name), "README.md lacks " + name);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"spring-boot.md, java, spring-boot-billing/src/main/java/org/example", "amqp.md, js, amqp-node"})
+    void shouldHaveTheCodeThatTheGuideQuotes(String page, String language, String directory) throws IOException {
+        StringBuilder sources = new StringBuilder();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(ROOT.resolve(directory), "*." + language)) {
+            for (Path file : files) {
+                sources.append(oneLine(Files.readString(file)));
+            }
+        }
+
+        List<ManualBlock> quotes = ManualBlock.readAll(ROOT.resolve("../docs/guide"), page).stream()
+                .filter(block -> block.language().equals(language))
+                .toList();
+
+        assertFalse(quotes.isEmpty());
+        quotes.forEach(quote -> assertTrue(sources.indexOf(oneLine(quote.text())) >= 0, quote::toString));
+    }
+
+    private static String oneLine(String code) {
+        return code.replaceAll("\\s+", " ");
     }
 
     private static Path recreate(Path directory) throws IOException {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -26,8 +27,8 @@ final class GlassFish implements ServerProduct {
     private static final String FAST_POLLING = "<das-config autodeploy-polling-interval-in-seconds=\"1\"/>";
 
     @Override
-    public String page() {
-        return "glassfish";
+    public List<String> headings() {
+        return List.of("GlassFish and Payara", "Database in GlassFish and Payara");
     }
 
     @Override

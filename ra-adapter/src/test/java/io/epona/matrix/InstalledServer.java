@@ -36,7 +36,7 @@ public final class InstalledServer implements Closeable {
 
     static final String QUICK_JVM = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
 
-    private static final Path PAGES = Path.of("../docs/guide/servers");
+    private static final Path PAGES = Path.of("../docs/guide");
     /** An older server needs Java 17. The tests, which start brokers, stay on their own Java. */
     private static final Path JAVA_HOME = Path.of(System.getProperty("epona.java17", System.getProperty("java.home")));
 
@@ -81,9 +81,17 @@ public final class InstalledServer implements Closeable {
         return Files.createDirectories(logs);
     }
 
-    /** The shell commands below a heading of the server's page. */
-    String commands(String heading) throws IOException {
-        String commands = ManualBlock.readAll(PAGES, product.page() + ".md").stream()
+    /** The manual's shell commands that install the adapter and add the database. */
+    String setupCommands() throws IOException {
+        StringBuilder script = new StringBuilder();
+        for (String heading : product.headings()) {
+            script.append(commands(heading));
+        }
+        return script.toString();
+    }
+
+    private static String commands(String heading) throws IOException {
+        String commands = ManualBlock.readAll(PAGES, "servers.md").stream()
                 .filter(block -> block.section().endsWith("#" + heading))
                 .filter(block -> block.language().equals("sh"))
                 .map(block -> block.text() + "\n")

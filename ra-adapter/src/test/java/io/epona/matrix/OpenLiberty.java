@@ -3,6 +3,7 @@ package io.epona.matrix;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /** Open Liberty, with a server named {@code shop}. */
@@ -22,8 +23,8 @@ final class OpenLiberty implements ServerProduct {
             """;
 
     @Override
-    public String page() {
-        return "liberty";
+    public List<String> headings() {
+        return List.of("Open Liberty", "Database in Open Liberty");
     }
 
     @Override

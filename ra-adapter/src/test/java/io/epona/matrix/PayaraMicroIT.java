@@ -34,7 +34,7 @@ class PayaraMicroIT {
                 .addClass(ReplyBean.class)
                 .as(ZipExporter.class)
                 .exportTo(directory.resolve("shop.war").toFile());
-        String commands = ManualBlock.readAll(Path.of("../docs/guide/servers"), "glassfish.md").stream()
+        String commands = ManualBlock.readAll(Path.of("../docs/guide"), "servers.md").stream()
                 .filter(block -> block.section().endsWith("#Payara Micro") && block.hasCommands())
                 .findFirst()
                 .orElseThrow()

@@ -3,11 +3,12 @@ package io.epona.matrix;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** The differences between application servers, other than the setup on their pages. */
+/** The differences between application servers, other than their setup in the manual. */
 interface ServerProduct {
     /**
      * The regular expressions for events in the server's output.
@@ -19,7 +20,8 @@ interface ServerProduct {
     /** @param name that of the Maven profile which downloads the server */
     static ServerProduct named(String name) {
         return switch (name) {
-            case "wildfly", "wildfly26" -> new WildFly(name);
+            case "wildfly" -> new WildFly("WildFly");
+            case "wildfly26" -> new WildFly("WildFly 26");
             case "liberty" -> new OpenLiberty();
             case "glassfish7", "glassfish8", "payara" -> new GlassFish();
             case "tomee" -> new TomEe();
@@ -27,8 +29,8 @@ interface ServerProduct {
         };
     }
 
-    /** The name of its page in {@code docs/guide/servers}, without the extension. */
-    String page();
+    /** The sections of {@code docs/guide/servers.md} whose commands set it up, in order. */
+    List<String> headings();
 
     /**
      * Moves a fresh installation to free loopback ports, and shortens its polling intervals.

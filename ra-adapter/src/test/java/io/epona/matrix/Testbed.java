@@ -52,7 +52,7 @@ public final class Testbed implements Closeable {
         cluster.startStoppedNodes();
         server = new InstalledServer(directory, logs, variables());
         parts.push(server);
-        server.setUp(server.commands("Setup") + server.commands("Database"));
+        server.setUp(server.setupCommands());
         cluster.awaitLeader();
         server.start();
         server.awaitRecovery();

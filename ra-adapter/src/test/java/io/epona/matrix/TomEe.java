@@ -3,13 +3,14 @@ package io.epona.matrix;
 import io.epona.demo.DirectoryTreeOperations;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /** TomEE Plume. */
 final class TomEe implements ServerProduct {
     @Override
-    public String page() {
-        return "tomee";
+    public List<String> headings() {
+        return List.of("TomEE", "Database in TomEE");
     }
 
     @Override

@@ -2,10 +2,16 @@ package io.epona.matrix;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /** WildFly, for Jakarta EE or Java EE 8. */
-record WildFly(String page) implements ServerProduct {
+record WildFly(String heading) implements ServerProduct {
+    @Override
+    public List<String> headings() {
+        return List.of(heading, "Database in WildFly");
+    }
+
     @Override
     public Map<String, String> isolate(Path home, int httpPort, String jvmOptions) throws IOException {
         ServerProduct.edit(

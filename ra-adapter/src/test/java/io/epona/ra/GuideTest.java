@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class GuideTest {
     @ParameterizedTest
     @CsvSource({
-        "servers/glassfish.md, resources/META-INF/glassfish-ejb-jar.xml",
+        "servers.md, resources/META-INF/glassfish-ejb-jar.xml",
         "jakarta-ee.md, java/io/epona/sample/OrderBean.java"
     })
     void shouldShowWhatIsTested(String page, String file) throws Exception {

@@ -57,6 +57,6 @@ class WrongServerIT {
 
         assertNotEquals(0, cli.exitCode(), cli.output());
         assertTrue(cli.output().contains(error), cli.output());
-        assertTrue(Files.readString(Path.of("../docs/guide/javax.md")).contains(error), "the manual lacks this error");
+        assertTrue(Files.readString(Path.of("../docs/guide/servers.md")).contains(error), "the manual lacks this error");
     }
 }

@@ -25,14 +25,14 @@ class ForeignUriOptionsTest {
     }
 
     @Test
-    void shouldAgreeWithTheMigrationPages() throws IOException {
-        assertEquals(replacementsOn("artemis.md"), ForeignUriOptions.ARTEMIS);
-        assertEquals(replacementsOn("activemq-classic.md"), ForeignUriOptions.CLASSIC);
+    void shouldAgreeWithTheMigrationPage() throws IOException {
+        assertEquals(replacementsOn("Artemis"), ForeignUriOptions.ARTEMIS);
+        assertEquals(replacementsOn("Classic"), ForeignUriOptions.CLASSIC);
     }
 
-    private static List<Replacement> replacementsOn(String page) throws IOException {
-        return Files.readAllLines(Path.of("../../docs/migration", page)).stream()
-                .dropWhile(line -> !line.equals("## URL options"))
+    private static List<Replacement> replacementsOn(String broker) throws IOException {
+        return Files.readAllLines(Path.of("../../docs/migration/differences.md")).stream()
+                .dropWhile(line -> !line.equals("### URL options of " + broker))
                 .dropWhile(line -> !line.startsWith("|"))
                 .takeWhile(line -> line.startsWith("|"))
                 .map(line -> line.split("\\|"))

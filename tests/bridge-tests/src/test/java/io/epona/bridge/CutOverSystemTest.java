@@ -32,7 +32,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Full
 class CutOverSystemTest {
     private static final String PAGE = "../migration/cut-over.md";
-    private static final String TOPIC_PAGE = "../migration/cut-over-topics.md";
     private static final String CONNECT = "Connect to both brokers";
     private static final String QUEUE = "Move a queue";
     private static final String BACK = "Go back";
@@ -60,7 +59,6 @@ class CutOverSystemTest {
     void shouldMoveAQueueThereAndBackAndThenASubscription(Product oldProduct) throws Exception {
         product = oldProduct;
         unused.addAll(ManualBlock.readAll(PAGE));
-        unused.addAll(ManualBlock.readAll(TOPIC_PAGE));
         startBrokers();
         run(block(CONNECT, 1), 0);
         List<String> urls = List.of(block(CONNECT, 2), block(CONNECT, 3));
@@ -145,7 +143,7 @@ class CutOverSystemTest {
 
     /** @param number counts the section's code blocks from 1 */
     private String block(String heading, int number) throws IOException {
-        ManualBlock block = ManualBlock.readAll(heading.equals(TOPIC) ? TOPIC_PAGE : PAGE).stream()
+        ManualBlock block = ManualBlock.readAll(PAGE).stream()
                 .filter(each -> each.section().endsWith("#" + heading))
                 .toList()
                 .get(number - 1);

@@ -132,11 +132,9 @@ class SampleSystemTest {
     @ValueSource(
             strings = {
                 "transactions.md",
-                "xa.md",
                 "message-groups.md",
                 "replay.md",
-                "catch-up.md",
-                "../operations/search.md",
+                "../operations/administration.md",
                 "schedules.md"
             })
     void shouldQuoteOnlyCodeOfTheSourcesThatThePageNames(String file) throws IOException {

@@ -12,8 +12,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Where a destination's dead letters go, and which queues keep theirs. See "Settings of dead-letter queues" in the
- * manual.
+ * Where a destination's dead letters go, and which queues keep theirs.
+ *
+ * <p>Two rules keep a dead letter from moving on to {@code DLQ.DLQ.orders} by accident:
+ *
+ * <ol>
+ *   <li>A dead-letter or expiry queue redelivers without limit, unless its properties or the configuration file set
+ *       {@code maxDeliveries} or {@code deadLetterQueue} for it.
+ *   <li>The dead-letter settings of a wildcard pattern do not apply to that pattern's own dead-letter and expiry
+ *       queues, unless such a queue has the corresponding properties itself.
+ * </ol>
  */
 public final class DeadLetterRoutes {
     /** A longer chain of limits counts as a cycle: patterns can generate new names without end. */
