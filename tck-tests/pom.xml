@@ -17,7 +17,7 @@
         <!-- Also runs on Java 17, in .ci/full jdk17. -->
         <maven.compiler.release>17</maven.compiler.release>
         <epona.testClasses>test-classes</epona.testClasses>
-        <!-- The version whose results docs/reference/conformance.md reports. -->
+        <!-- The version whose results docs/reference/amqp-protocol.md reports. -->
         <qpid-jms.version>2.10.0</qpid-jms.version>
         <shard.tests>**/TransactionTest.java, **/*SubscriptionTest.java</shard.tests>
         <amqp.tests>**/AcknowledgementTest.java, **/HeaderFieldsTest.java, **/QueueBrowserTest.java, **/*SubscriptionTest.java, **/TemporaryDestinationTest.java, **/TransactionTest.java</amqp.tests>

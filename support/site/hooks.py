@@ -34,7 +34,7 @@ def on_page_markdown(markdown: str, page: Page, config: MkDocsConfig, files: Fil
                 LOG.warning("page is missing from docs/README.md: page=%s", other.src_uri)
     if name in ROOT_PAGES:
         return markdown.replace("](docs/", "](")
-    if name == "reference/javadoc.md":
+    if name == "reference/artifacts.md":
         markdown = re.sub(r"`(epona-[a-z-]+)`", lambda match: link_javadoc(match[1], Path(config.site_dir)), markdown)
     if name == "reference/errors.md":
         markdown = with_section_per_code(markdown)

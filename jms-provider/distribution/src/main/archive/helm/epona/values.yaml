@@ -1,4 +1,4 @@
-# The manual's page "Containers and Kubernetes" explains these values.
+# See docs/operations/kubernetes.md. A parent chart can also set "enabled", for use as "condition: epona.enabled".
 
 # 1 for a single broker; 3, 5 or 7 for a cluster. An upgrade cannot change it.
 replicas: 3
@@ -85,7 +85,7 @@ resources:
     memory: 2Gi
 
 storage:
-  # An upgrade alone cannot change this; see "Grow the volumes" in docs/operations/kubernetes-maintenance.md.
+  # An upgrade alone cannot change this; see "Grow the volumes" in docs/operations/kubernetes.md.
   size: 20Gi
   # By default, the default storage class. It must be block storage or a local disk, not a network file system.
   className: ""

@@ -29,7 +29,7 @@ class MetadataTest {
         }
 
         Map<String, String> inManual = new TreeMap<>();
-        ROW.matcher(Files.readString(Path.of("../../docs/reference/spring-boot-starter.md")))
+        ROW.matcher(Files.readString(Path.of("../../docs/guide/spring-boot.md")))
                 .results()
                 .forEach(row -> inManual.put(row.group(1), row.group(2)));
 

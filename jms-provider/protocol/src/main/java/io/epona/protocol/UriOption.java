@@ -90,12 +90,12 @@ public enum UriOption {
     SHARD_ROUTING(
             "shardRouting",
             true,
-            "`false`: use only the [shard](../concepts/shards.md#clients-that-cannot-route) that the URI names"),
+            "`false`: use only the [shard](../operations/shards.md#clients-that-cannot-route) that the URI names"),
     /** Whether temporary destinations are created on another shard while shard 0 is unreachable. */
     TEMPORARY_FAILOVER(
             "temporaryFailover",
             false,
-            "`true`: create temporary destinations on another shard while shard 0 is [down](../concepts/shards.md#when-a-shard-is-down)"),
+            "`true`: create temporary destinations on another shard while shard 0 is [down](../operations/shards.md#when-a-shard-is-down)"),
     /** How much of a transaction is buffered for a resend after a reconnect. */
     TRANSACTION_REPLAY_BYTES(
             "transactionReplayBytes",

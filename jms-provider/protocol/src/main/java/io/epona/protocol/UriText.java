@@ -8,7 +8,7 @@ public enum UriText {
     /** The login mechanism for a user and password. */
     AUTHENTICATION(
             "authentication",
-            "`scram` (if unset) never sends the password; `ldap` and `oidc` send it over TLS, for a [directory login](../operations/directory.md#clients)"),
+            "`scram` (if unset) never sends the password; `ldap` and `oidc` send it over TLS, for a [directory login](../operations/authentication.md#directory-clients)"),
     /** The JMS client id. */
     CLIENT_ID("clientId", "JMS client id of the factory's connections"),
     /** The compression of the bodies of sent messages. */
@@ -34,7 +34,7 @@ public enum UriText {
     /** The file with a bearer token. */
     TOKEN_FILE(
             "tokenFile",
-            "file whose first line is an [OIDC token](../operations/directory.md#clients), read at each login without a user");
+            "file whose first line is an [OIDC token](../operations/authentication.md#directory-clients), read at each login without a user");
 
     private final String key;
     private final String meaning;

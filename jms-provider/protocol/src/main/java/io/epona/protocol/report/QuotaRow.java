@@ -14,10 +14,7 @@ public record QuotaRow(
         String user,
         String quota,
 
-        @Metric(
-                name = "used",
-                help =
-                        "Usage of the `quota` by the `user`; for the send rate, the bytes of the last second, and at least the limit while throttled")
+        @Metric(name = "used", help = "Usage of the `quota` by the `user`; for the send rate, in bytes per second")
         long used,
 
         @Metric(name = "limit", help = "Limit of the `quota` for the `user`")

@@ -18,8 +18,7 @@ public record WaitsRow(
 
         @Metric(
                 name = "journal_cache_misses_total",
-                help = "Reads that a consumer or a background task had to wait for, because the broker's own cache"
-                        + " lacked the data. The page cache may have served them")
+                help = "Reads that missed the broker's own cache, and went to the page cache or the disk")
         long cacheMisses,
 
         @Metric(

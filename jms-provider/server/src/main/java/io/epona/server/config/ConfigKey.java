@@ -107,7 +107,7 @@ public enum ConfigKey {
             "durability",
             "fsync",
             ConfigValueRule.oneOf("fsync", "os", "memory"),
-            "default [durability level](../guide/durability.md#levels) of sends, commits and acknowledgements"),
+            "default [durability level](../guide/tuning.md#durability-levels) of sends, commits and acknowledgements"),
     /** Users. */
     USERS(
             "users",
@@ -138,7 +138,7 @@ public enum ConfigKey {
             "verifySender",
             "false",
             ConfigValueRule.flag(),
-            "set the `JMSXUserID` of every message to the [authenticated user](../operations/verified-sender.md), and reject a forged one; requires `users`"),
+            "set the `JMSXUserID` of every message to the [authenticated user](../operations/permissions.md#verified-sender), and reject a forged one; requires `users`"),
     /** Audit log. */
     AUDIT(
             "audit",
@@ -222,7 +222,7 @@ public enum ConfigKey {
             "shardRequired",
             "false",
             ConfigValueRule.flag(),
-            "reject sends, consumers, browsers and XA recovery until the broker is a shard, also after it has [lost its data](../operations/shards-recovery.md#when-a-shard-has-lost-its-data)"),
+            "reject sends, consumers, browsers and XA recovery until the broker is a shard, also after it has [lost its data](../operations/shard-runbooks.md#when-a-shard-has-lost-its-data)"),
     /** User of the supervisor. */
     SHARDS_USER(
             "shards.user",
@@ -305,7 +305,7 @@ public enum ConfigKey {
             "limits.messageSize",
             "16777216",
             ConfigValueRule.number(65_536, Protocol.HIGHEST_MESSAGE_LIMIT, "bytes"),
-            "maximum size of a message; a higher value than the default [needs more memory](../guide/large-messages.md)"),
+            "maximum size of a message; a higher value than the default [needs more memory](../guide/tuning.md#large-messages)"),
     /** Producer window. */
     PRODUCER_WINDOW(
             "limits.producerWindow",
@@ -342,20 +342,20 @@ public enum ConfigKey {
             "journal.scrubRate",
             "4194304",
             ConfigValueRule.number(0, 1L << 30, "bytes"),
-            "maximum read rate per second of the daily [scrub](../operations/integrity.md#scrub); 0: disabled"),
+            "maximum read rate per second of the daily [scrub](../operations/journal-tools.md#scrub); 0: disabled"),
     /** Compaction. */
     COMPACTION_FACTOR(
             "journal.compactionFactor",
             "5",
             ConfigValueRule.number(2, 100, ""),
-            "the multiple of its live data to which the journal may [grow](storage.md#compaction-and-startup) on a disk"
+            "the multiple of its live data to which the journal may [grow](resource-limits.md#compaction-and-startup) on a disk"
                     + " with ample room"),
     /** Sorting. */
     SORT_DELAY_MS(
             "journal.sortDelayMs",
             "2000",
             ConfigValueRule.number(0, 86_400_000, "ms"),
-            "how long a scattered backlog must stand before it is [sorted](storage.md#sorting-a-backlog); 0: never"),
+            "how long a scattered backlog must stand before it is [sorted](resource-limits.md#sorting-a-backlog); 0: never"),
     /** Saturation. */
     SATURATION_LENGTH(
             "journal.saturationLength",

@@ -23,10 +23,7 @@ public record MemberStatusRow(
                 help = "Replication lag of the member's commit position behind the leader's; 0 without a leader")
         long behind,
 
-        @Metric(
-                name = "lag_seconds",
-                help =
-                        "Time since the member had last acknowledged all of the leader's log and answered a full-size datagram")
+        @Metric(name = "lag_seconds", help = "Time since the member was last in sync with the leader")
         long lagMs,
 
         @Metric(name = "silence_seconds", help = "Time since the member last responded to this node")

@@ -2,9 +2,13 @@ package io.epona.server.cli;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -23,8 +27,13 @@ final class CommandReferencePage {
 
             ## Common options
 
-            Each command below names those of these options that it accepts. [Connection URI](connection-uri.md#commands) explains the variables.
+            A command's synopsis shows which of these options it accepts. [Connection URI](connection-uri.md#commands) explains the variables.
             """;
+    /** The meanings of exit codes that say no more than the page's first table does. */
+    private static final Set<String> USUAL_EXITS =
+            Set.of("success", "failed", "failed; see standard error", "usage error");
+    /** An option that so many commands of one parent have is explained once, at the parent. */
+    private static final int SHARED_FROM = 3;
     /** Options, variables, URIs and words with characters that Markdown would interpret. */
     private static final Pattern CODE =
             Pattern.compile("(?<![\\w-])--[a-z][a-z-]*|EPONA_\\w*|[^\\s(]*(?:://|[*<>\\[\\\\])(?:\\S*[^\\s.,;:)])?");
@@ -42,7 +51,7 @@ final class CommandReferencePage {
         page.addOverview(root);
         for (CommandGroup group : CommandGroup.all()) {
             page.addBlock("## " + group.title());
-            group.names().forEach(name -> page.addCommand(child(root, name), "###"));
+            group.names().forEach(name -> page.addCommand(child(root, name), "###", page.commonRows));
         }
         return page.text.toString();
     }
@@ -55,43 +64,67 @@ final class CommandReferencePage {
         addTable("to", "use", CommandGroup.all().stream().map(CommandReferencePage::row));
         addExamples(root);
         addBlock("## Exit codes");
-        addExitCodes(root);
+        addBlock(
+                "These codes apply to all commands. A command's section lists those that have a more exact meaning there.");
+        addTable(
+                "exit code",
+                "meaning",
+                root.usageMessage().exitCodeList().entrySet().stream()
+                        .map(code -> row(code.getKey(), prose(code.getValue()))));
         text.append(COMMON);
         addTable("option", "meaning", commonRows.stream());
     }
 
-    private void addCommand(CommandSpec command, String heading) {
+    private void addCommand(CommandSpec command, String heading, List<String> explainedRows) {
         addBlock(heading + " " + command.qualifiedName());
         addBlock(prose(command.usageMessage().description()));
-        if (command.subcommands().isEmpty()) {
-            addUsage(command);
-        }
-        command.subcommands().values().stream()
+        List<CommandSpec> children = command.subcommands().values().stream()
                 .distinct()
-                .forEach(line -> addCommand(line.getCommandSpec(), heading + "#"));
+                .map(CommandLine::getCommandSpec)
+                .toList();
+        if (children.isEmpty()) {
+            addUsage(command, explainedRows);
+        }
+        List<String> sharedRows =
+                sharedRows(children).filter(row -> !explainedRows.contains(row)).toList();
+        addTable("option of several subcommands", "meaning", sharedRows.stream());
+        List<String> known =
+                Stream.concat(explainedRows.stream(), sharedRows.stream()).toList();
+        children.forEach(child -> addCommand(child, heading + "#", known));
     }
 
-    private void addUsage(CommandSpec command) {
+    /** The rows of the frequent options that mean the same in all of these commands. */
+    private static Stream<String> sharedRows(List<CommandSpec> commands) {
+        Map<String, List<String>> rowsByName = commands.stream()
+                .flatMap(CommandReferencePage::arguments)
+                .filter(ArgSpec::isOption)
+                .collect(Collectors.groupingBy(
+                        option -> ((OptionSpec) option).longestName(),
+                        TreeMap::new,
+                        Collectors.mapping(CommandReferencePage::row, Collectors.toList())));
+        return rowsByName.values().stream()
+                .filter(rows -> rows.size() >= SHARED_FROM && Set.copyOf(rows).size() == 1)
+                .map(List::getFirst);
+    }
+
+    private void addUsage(CommandSpec command, List<String> explainedRows) {
         command.usageMessage().autoWidth(false).width(100);
         String synopsis = new Help(command, Help.defaultColorScheme(Help.Ansi.OFF)).synopsis(0);
         addBlock(synopsis.lines().collect(Collectors.joining("\n", "```text\n", "\n```")));
         Stream<String> rows = arguments(command).map(CommandReferencePage::row);
-        addTable("argument", "meaning", rows.filter(row -> !commonRows.contains(row)));
-        String common = command.options().stream()
-                .filter(option -> commonRows.contains(row(option)))
-                .map(option -> "`" + option.longestName() + "`")
-                .collect(Collectors.joining(", "));
-        if (!common.isEmpty()) {
-            addBlock("[Common options](#common-options): " + common + ".");
-        }
+        addTable("argument", "meaning", rows.filter(row -> !explainedRows.contains(row)));
         addExitCodes(command);
         addExamples(command);
     }
 
     private void addExitCodes(CommandSpec command) {
-        Stream<String> rows = command.usageMessage().exitCodeList().entrySet().stream()
-                .map(code -> row(code.getKey(), prose(code.getValue())));
-        addTable("exit code", "meaning", rows);
+        String codes = command.usageMessage().exitCodeList().entrySet().stream()
+                .filter(code -> !USUAL_EXITS.contains(code.getValue()))
+                .map(code -> code.getKey() + " (" + prose(code.getValue()) + ")")
+                .collect(Collectors.joining(", "));
+        if (!codes.isEmpty()) {
+            addBlock("Specific exit codes: " + codes + ".");
+        }
     }
 
     private void addExamples(CommandSpec command) {

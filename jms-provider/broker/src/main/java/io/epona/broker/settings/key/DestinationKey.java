@@ -90,13 +90,13 @@ public enum DestinationKey {
             Scope.CONFIGURABLE,
             "",
             AllowedValues.names(),
-            "message properties to [index](../operations/search.md#the-index) for search and selectors"),
+            "message properties to [index](../operations/administration.md#the-index) for search and selectors"),
     TRACE(
             "trace",
             Scope.CONFIGURABLE,
             "on",
             AllowedValues.oneOf("on", "sampled", "off"),
-            "which deliveries are recorded in memory for [message traces](../operations/search.md#trace); `sampled`: one in a"
+            "which deliveries are recorded in memory for [message traces](../operations/administration.md#trace); `sampled`: one in a"
                     + " hundred"),
     DUPLICATE_WINDOW(
             "duplicateWindow",
@@ -138,7 +138,7 @@ public enum DestinationKey {
             "0",
             AllowedValues.decimal(0, AllowedValues.MAX_RATE),
             "maximum messages per second that a queue, or each subscription to a topic,"
-                    + " [delivers](../guide/delivery-rate.md); 0: unlimited"),
+                    + " [delivers](../guide/destinations.md#delivery-rate); 0: unlimited"),
     ACK_TIMEOUT_MS(
             "ackTimeoutMs",
             Scope.CONFIGURABLE,
