@@ -21,173 +21,118 @@ markdown_extensions:
       permalink: true
 nav:
   - Home: README.md
-  - Concepts:
-      - concepts/overview.md
-      - concepts/guarantees.md
-      - concepts/comparison.md
-      - concepts/clusters.md
-      - concepts/shards.md
-      - concepts/sites.md
-  - Tutorials:
-      - tutorials/first-message.md
-      - tutorials/spring-boot.md
-      - tutorials/wildfly.md
-      - tutorials/secured-broker.md
-      - tutorials/three-nodes.md
-      - tutorials/latency.md
-  - Application guides:
-      - Frameworks and clients:
+  - Start:
+      - Concepts:
+          - concepts/overview.md
+          - concepts/guarantees.md
+          - concepts/comparison.md
+      - Tutorials:
+          - tutorials/first-message.md
+          - tutorials/spring-boot.md
+          - tutorials/wildfly.md
+          - tutorials/three-nodes.md
+  - Develop:
+      - Clients and frameworks:
           - guide/client.md
           - guide/jms-api.md
-          - guide/embedded.md
           - guide/spring-boot.md
-          - guide/quarkus.md
-          - guide/camel-and-micronaut.md
-          - guide/jndi.md
-          - guide/javax.md
+          - guide/frameworks.md
+          - guide/embedded.md
+          - guide/jakarta-ee.md
+          - guide/servers.md
           - guide/amqp.md
           - guide/stomp.md
-          - guide/junit.md
-          - guide/tracing.md
-          - guide/examples.md
-      - Jakarta EE:
-          - guide/jakarta-ee.md
-          - guide/jakarta-ee-destinations.md
-          - guide/servers/README.md
-          - guide/servers/wildfly.md
-          - guide/servers/wildfly26.md
-          - guide/servers/liberty.md
-          - guide/servers/glassfish.md
-          - guide/servers/tomee.md
       - Messaging:
           - guide/destinations.md
           - guide/subscriptions.md
-          - guide/request-reply.md
           - guide/selectors.md
           - guide/message-groups.md
-          - guide/last-value-queues.md
+          - guide/redelivery.md
+          - guide/duplicate-detection.md
+          - guide/transactions.md
           - guide/schedules.md
           - guide/routes.md
-          - guide/delivery-rate.md
-          - guide/large-messages.md
           - guide/replay.md
-          - guide/catch-up.md
-          - guide/round-trips.md
-      - Reliability:
-          - guide/redelivery.md
-          - guide/acknowledgement-timeout.md
-          - guide/duplicate-detection.md
-          - guide/durability.md
-          - guide/transactions.md
-          - guide/xa.md
-          - guide/transactions-without-xa.md
-      - Migration:
-          - migration/activemq-classic.md
-          - migration/artemis.md
-          - migration/ibm-mq.md
-          - migration/rabbitmq.md
-          - migration/jakarta-ee.md
-          - migration/bridge.md
-          - migration/cut-over.md
-          - migration/cut-over-topics.md
-  - Operations guides:
+          - guide/tuning.md
+  - Migrate:
+      - migration/differences.md
+      - migration/jakarta-ee.md
+      - migration/bridge.md
+      - migration/cut-over.md
+  - Operate:
       - Install:
-          - operations/platforms.md
           - operations/installation.md
           - operations/init.md
-          - operations/checklist.md
           - operations/sizing.md
           - operations/measure.md
-          - operations/clocks.md
-      - Containers and Kubernetes:
           - operations/containers.md
           - operations/kubernetes.md
-          - operations/kubernetes-maintenance.md
-          - operations/restore-helm.md
-          - operations/autoscaling.md
       - Secure:
           - SECURITY.md
           - operations/authentication.md
           - operations/permissions.md
           - operations/tls.md
-          - operations/directory.md
+      - Run:
           - operations/quotas.md
-          - operations/verified-sender.md
-          - operations/encryption-at-rest.md
-      - Administer:
           - operations/administration.md
           - operations/console.md
-          - operations/send-and-receive.md
-          - operations/definitions.md
-          - operations/search.md
-      - Monitor and troubleshoot:
           - operations/monitoring.md
-          - operations/logging.md
           - operations/troubleshooting.md
-          - operations/flow-control.md
-      - Protect data:
           - operations/backup.md
-          - operations/integrity.md
           - operations/journal-tools.md
-          - operations/export-import.md
-          - operations/spooling.md
-      - Clusters:
+      - Clusters, shards and sites:
           - operations/cluster.md
-          - operations/cluster-monitoring.md
           - operations/cluster-runbooks.md
-          - operations/cluster-recovery.md
-      - Shards:
           - operations/shards.md
-          - operations/shards-move.md
-          - operations/shards-recovery.md
-          - operations/containers-shards-and-sites.md
-      - Standby sites:
+          - operations/shard-runbooks.md
           - operations/standby.md
           - operations/site-emergency.md
-          - operations/site-shards.md
   - Reference:
-      - General:
+      - Settings and limits:
           - reference/commands.md
           - reference/configuration.md
+          - reference/connection-uri.md
           - reference/errors.md
           - reference/metrics.md
-          - reference/javadoc.md
-          - reference/glossary.md
-          - reference/performance.md
-          - reference/compatibility.md
-          - CHANGELOG.md
-      - Clients:
-          - reference/connection-uri.md
+          - reference/resource-limits.md
+      - Interfaces:
           - reference/jms-extensions.md
-          - reference/spring-boot-starter.md
+          - reference/foreign-syntax.md
           - reference/resource-adapter.md
           - reference/amqp-protocol.md
-          - reference/amqp-mapping.md
           - reference/stomp-protocol.md
-          - reference/foreign-syntax.md
-          - reference/conformance.md
-      - Operations:
-          - reference/storage.md
           - reference/http-api.md
-          - reference/cluster-status.md
-          - reference/helm-values.md
+          - reference/export-format.md
+      - General:
           - reference/launcher.md
           - reference/artifacts.md
-          - reference/resource-limits.md
-          - reference/export-format.md
+          - reference/compatibility.md
+          - CHANGELOG.md
+          - reference/performance.md
+          - reference/glossary.md
   - Internals:
-      - CONTRIBUTING.md
-      - internals/architecture.md
-      - internals/delivery.md
-      - internals/consensus.md
-      - internals/node-lifecycle.md
-      - internals/membership.md
-      - internals/shards.md
-      - internals/standby.md
-      - internals/wire-protocol.md
-      - internals/field-limits.md
-      - internals/resource-accounting.md
-      - internals/journal-format.md
-      - internals/effects.md
-      - internals/testing.md
-      - internals/benchmarking.md
+      - Working on Epona:
+          - CONTRIBUTING.md
+          - internals/extending.md
+          - internals/testing.md
+          - internals/fault-tests.md
+          - internals/benchmarking.md
+      - Design:
+          - internals/architecture.md
+          - internals/delivery.md
+          - internals/disk.md
+          - internals/resource-accounting.md
+          - internals/consensus.md
+          - internals/node-lifecycle.md
+          - internals/membership.md
+          - internals/shards.md
+          - internals/standby.md
+      - Formats:
+          - internals/wire-protocol.md
+          - internals/wire-messaging.md
+          - internals/wire-xa.md
+          - internals/wire-administration.md
+          - internals/message-format.md
+          - internals/field-limits.md
+          - internals/journal-format.md
+          - internals/effects.md
