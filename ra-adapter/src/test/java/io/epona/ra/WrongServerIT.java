@@ -57,6 +57,7 @@ class WrongServerIT {
 
         assertNotEquals(0, cli.exitCode(), cli.output());
         assertTrue(cli.output().contains(error), cli.output());
-        assertTrue(Files.readString(Path.of("../docs/guide/servers.md")).contains(error), "the manual lacks this error");
+        assertTrue(
+                Files.readString(Path.of("../docs/guide/servers.md")).contains(error), "the manual lacks this error");
     }
 }
