@@ -1,6 +1,9 @@
 package io.epona.spring;
 
+import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
+import jakarta.jms.ExceptionListener;
+import jakarta.jms.JMSException;
 import org.springframework.core.InfrastructureProxy;
 import org.springframework.jms.connection.CachingConnectionFactory;
 
@@ -24,6 +27,27 @@ class SpringCachingConnectionFactory extends CachingConnectionFactory implements
     @Override
     public Object getWrappedObject() {
         return target;
+    }
+
+    /**
+     * Does nothing. Boot makes this bean the exception listener of all listener containers, and a reset for one of
+     * their failures would close the sessions in which templates are sending.
+     */
+    @Override
+    public void onException(JMSException e) {
+        // Only a failure of the shared connection itself resets it: see prepareConnection.
+    }
+
+    @Override
+    protected void prepareConnection(Connection connection) throws JMSException {
+        super.prepareConnection(connection);
+        if (isReconnectOnException()) {
+            ExceptionListener others = connection.getExceptionListener();
+            connection.setExceptionListener(e -> {
+                super.onException(e);
+                others.onException(e);
+            });
+        }
     }
 
     @Override
