@@ -190,6 +190,7 @@ supr java.lang.Record
 
 CLSS public final io.epona.jms.admin.DurableSubscriptions
 meth public io.epona.jms.admin.DurableSubscriptionInfo find(java.lang.String,java.lang.String) throws jakarta.jms.JMSException
+meth public io.epona.jms.admin.MessagesHandled count(java.lang.String,java.lang.String,java.lang.String) throws jakarta.jms.JMSException
 meth public io.epona.jms.admin.MessagesHandled purge(java.lang.String,java.lang.String,java.lang.String,long,java.util.function.LongConsumer) throws jakarta.jms.JMSException
 meth public java.util.Enumeration<jakarta.jms.Message> browse(java.lang.String,java.lang.String,java.lang.String) throws jakarta.jms.JMSException
 meth public java.util.List<io.epona.jms.admin.DurableSubscriptionInfo> list(java.lang.String) throws jakarta.jms.JMSException
@@ -205,6 +206,7 @@ meth public io.epona.jms.admin.DelayedMessages delayed(java.lang.String) throws 
 meth public io.epona.jms.admin.DestinationInfo queue(java.lang.String) throws jakarta.jms.JMSException
 meth public io.epona.jms.admin.DestinationInfo topic(java.lang.String) throws jakarta.jms.JMSException
 meth public io.epona.jms.admin.DurableSubscriptions durableSubscriptions()
+meth public io.epona.jms.admin.MessagesHandled count(java.lang.String,java.lang.String) throws jakarta.jms.JMSException
 meth public io.epona.jms.admin.MessagesHandled move(java.lang.String,java.lang.String,java.lang.String,long,java.util.function.LongConsumer) throws jakarta.jms.JMSException
 meth public io.epona.jms.admin.MessagesHandled purge(java.lang.String,java.lang.String,long,java.util.function.LongConsumer) throws jakarta.jms.JMSException
 meth public io.epona.jms.admin.NamedReplay namedReplay(java.lang.String,io.epona.jms.admin.Replay) throws jakarta.jms.JMSException

@@ -32,6 +32,9 @@ public final class Protocol {
     /** The first version in which messages can be moved to a durable subscription. */
     public static final int MOVE_TO_SUBSCRIPTION_VERSION = 31;
 
+    /** The first version in which a purge of at most 0 messages counts them. */
+    public static final int COUNT_VERSION = 31;
+
     /** The most messages that {@code StartFetch} lists as cached. */
     public static final int MAX_CACHED_COUNT = 1024;
 

@@ -47,7 +47,7 @@ import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /**
- * Purges, moves or reschedules the messages of a queue or durable subscription. Event loop only.
+ * Counts, purges, moves or reschedules the messages of a queue or durable subscription. Event loop only.
  *
  * <p>Each request processes a bounded number of messages in its own event loop task and returns a cursor, from which
  * the client continues. A long queue therefore blocks no other client, and no state is kept between requests.
@@ -242,7 +242,7 @@ public final class BulkMessageOperations {
                     : apply(request, bulkRequest, queue, reads);
             if (result == null) {
                 return false;
-            } else if (result.count() > 0) {
+            } else if (result.count() > 0 && !bulkRequest.isCount()) {
                 audit(request.authorizer(), queue.fullName(), bulkRequest, result.count());
             }
             request.respondWhenDurable(result);
@@ -255,8 +255,17 @@ public final class BulkMessageOperations {
     private BulkResult apply(AdminRequest request, BulkRequest bulkRequest, MessageQueue queue, BulkReads reads)
             throws RequestRejectedException {
         BulkResult result = request.get(() -> find(request, bulkRequest, queue, reads, MAX_MESSAGES));
-        if (result == null) {
-            return null;
+        if (result != null && bulkRequest.target() != null) {
+            int room = targets.requireRoom(
+                    targets.require(bulkRequest.target()),
+                    foundChunks.size(),
+                    i -> reads.intact(foundChunks.get(i), foundIndexes.getInt(i)));
+            if (room < foundChunks.size()) {
+                result = request.get(() -> find(request, bulkRequest, queue, reads, room));
+            }
+        }
+        if (result == null || bulkRequest.isCount()) {
+            return result;
         } else if (bulkRequest.isOfDelayed()) {
             changeDelayed(queue, bulkRequest.dueMs());
         } else if (bulkRequest.target() == null) {
@@ -273,12 +282,13 @@ public final class BulkMessageOperations {
     private BulkResult moveToOtherShard(
             AdminRequest request, BulkRequest bulkRequest, MessageQueue queue, BulkReads reads)
             throws RequestRejectedException {
+        int maxCount = Math.min(MAX_MESSAGES, mover.roomFor(queue, bulkRequest));
         BulkResult known = mover.resultOf(queue, bulkRequest, request.authorizer());
         if (known != null) {
             return known;
         }
         BulkResult result = request.get(() -> {
-            BulkResult all = find(request, bulkRequest, queue, reads, MAX_MESSAGES);
+            BulkResult all = find(request, bulkRequest, queue, reads, maxCount);
             int count = countForOneTransfer(reads);
             return count == foundChunks.size() ? all : find(request, bulkRequest, queue, reads, count);
         });
@@ -344,7 +354,7 @@ public final class BulkMessageOperations {
         BulkCursor start = mover.startOf(queue, bulkRequest, request.authorizer());
         QueueIterator iterator = new QueueIterator(queue, start.lastMessage(), start.priority(), start.afterMessage());
         LongPredicate groups = mover.groupsOf(bulkRequest, request.authorizer());
-        int limit = Math.min(maxCount, bulkRequest.limit());
+        int limit = bulkRequest.isCount() ? maxCount : Math.min(maxCount, bulkRequest.limit());
         boolean isMove = bulkRequest.target() != null;
         foundChunks.clear();
         foundIndexes.clear();

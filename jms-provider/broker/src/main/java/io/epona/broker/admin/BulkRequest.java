@@ -6,6 +6,7 @@ import io.epona.protocol.wire.MoveMessagesDecoder;
 /**
  * A request to purge, move or reschedule one batch of messages.
  *
+ * @param limit the most messages to change; a purge with 0 only counts them
  * @param target the queue to move to, or a durable subscription with the topic that the messages get; null if they
  *     are not moved
  * @param targetShard selects the messages that belong on this shard of the target, or is {@link #SAME_SHARD}
@@ -27,7 +28,7 @@ public record BulkRequest(
     private static final long NO_TIME = Long.MAX_VALUE;
 
     public static BulkRequest purge(int limit, BulkCursor cursor, String selector, boolean isForced) {
-        return new BulkRequest(limit, cursor, selector, null, SAME_SHARD, isForced, NO_TIME);
+        return new BulkRequest(limit, cursor, selector, null, SAME_SHARD, isForced || limit == 0, NO_TIME);
     }
 
     public static BulkRequest move(int limit, BulkCursor cursor, String selector, QueueName target, int targetShard) {
@@ -42,6 +43,10 @@ public record BulkRequest(
     BulkRequest upTo(long lastMessage) {
         BulkCursor fixed = new BulkCursor(lastMessage, cursor.priority(), cursor.afterMessage());
         return new BulkRequest(limit, fixed, selector, target, targetShard, isForced, dueMs);
+    }
+
+    boolean isCount() {
+        return limit == 0 && target == null && !isOfDelayed();
     }
 
     boolean isOfDelayed() {

@@ -10,6 +10,7 @@ import io.epona.broker.storage.handover.OutgoingHandover.TakenMessage;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.reason.ReasonTexts;
 import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
@@ -60,7 +61,12 @@ public final class CrossShardMover {
     private record Position(int queue, int requestHash, BulkCursor cursor, long mapVersion, boolean canCarry) {}
 
     /** @param refusal null if the messages have moved */
-    private record Outcome(BulkResult result, long mapVersion, String refusal) {}
+    private record Outcome(BulkResult result, long mapVersion, String refusal) {
+        /** The size of a smaller transfer that the target would have taken; 0 if there is none. */
+        int room() {
+            return refusal == null ? 0 : ReasonTexts.roomOf(refusal);
+        }
+    }
 
     public CrossShardMover(ShardMembership shards, TransferSource source) {
         this.shards = shards;
@@ -142,6 +148,12 @@ public final class CrossShardMover {
                 : "without a working supervisor or the permission to administer the broker";
     }
 
+    /** How many messages the step's next transfer may have. Called before {@link #resultOf}. */
+    int roomFor(MessageQueue queue, BulkRequest request) {
+        Outcome outcome = outcomes.get(new Step(queue.number(), request));
+        return outcome == null || outcome.room() == 0 ? Integer.MAX_VALUE : outcome.room();
+    }
+
     /**
      * Returns the result of a step whose transfer is settled, or that must be repeated. Returns null if the step may
      * open a transfer.
@@ -151,11 +163,16 @@ public final class CrossShardMover {
         Outcome outcome = outcomes.remove(new Step(queue.number(), request));
         if (outcome != null && outcome.refusal() == null) {
             return outcome.result();
-        } else if (outcome != null && outcome.mapVersion() == shards.map().version()) {
-            throw new RequestRejectedException(
-                    ErrorCode.ILLEGAL_STATE,
-                    "another shard has refused messages, which stay in their queue: shard=" + request.targetShard()
-                            + " reason=\"" + outcome.refusal() + '"');
+        } else if (outcome != null
+                && outcome.room() == 0
+                && outcome.mapVersion() == shards.map().version()) {
+            throw outcome.refusal().startsWith(ReasonTexts.WOULD_EVICT)
+                    ? new RequestRejectedException(
+                            ErrorCode.RESOURCES_EXHAUSTED, outcome.refusal() + " shard=" + request.targetShard())
+                    : new RequestRejectedException(
+                            ErrorCode.ILLEGAL_STATE,
+                            "another shard has refused messages, which stay in their queue: shard="
+                                    + request.targetShard() + " reason=\"" + outcome.refusal() + '"');
         } else if (shards.outgoing().open() != null && !mayCarry(user)) {
             throw new RequestRejectedException(
                     ErrorCode.SHARD_UNAVAILABLE,

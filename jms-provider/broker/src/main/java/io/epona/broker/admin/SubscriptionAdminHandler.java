@@ -115,7 +115,7 @@ public final class SubscriptionAdminHandler {
     public void purge(AdminRequest request, SubscriptionKey key, BulkRequest bulkRequest, boolean isAll)
             throws RequestRejectedException {
         MessageQueue queue = require(request, key).queue();
-        if (catchUp.isCatchingUp(queue)) {
+        if (catchUp.isCatchingUp(queue) && !bulkRequest.isCount()) {
             // The catch-up would refill the backlog. Waiting for its end would wait forever on a full disk.
             boolean isOfAll = isAll && bulkRequest.selector().isEmpty();
             if (!isOfAll || bulkRequest.cursor().lastMessage() != 0) {

@@ -131,7 +131,11 @@ final class WireAdmin implements AdminDriver {
             Cursor cursor = new Cursor((short) TOP_PRIORITY, 0, 0, Math.min(limit, SWEEP_MESSAGES));
             while (true) {
                 Cursor from = cursor;
-                MessagesHandledDecoder response = handled(wire.ask(request -> step.encode(request, from)));
+                WireConnection.Frame frame = wire.ask(request -> step.encode(request, from));
+                if (frame.error() != null) {
+                    return frame.brokerResponse();
+                }
+                MessagesHandledDecoder response = handled(frame);
                 count += response.count();
                 if (response.complete() != 0 || count >= limit) {
                     return new BrokerResponse(count, null);

@@ -39,7 +39,14 @@ final class BulkOperations {
         return run(request.routing(), shards -> List.of(request), limit, progress);
     }
 
-    /** The same, with a plan for each {@linkplain #pass pass}. */
+    /** Counts the messages that a purge would remove. Its steps may remove none, which makes the broker count. */
+    MessagesHandled count(BulkRequest purge) throws JMSException {
+        BulkRequest count = (cursor, ignored) -> purge.step(cursor, 0);
+        return run(
+                purge.routing(), shards -> List.of(count), new BulkProgress(Long.MAX_VALUE, () -> true, total -> {}));
+    }
+
+    /** Runs a bulk operation with a plan for each {@linkplain #pass pass}. */
     MessagesHandled run(ShardRouting routing, Plan plan, long limit, LongConsumer listener) throws JMSException {
         return run(routing, plan, new BulkProgress(limit, () -> false, listener));
     }

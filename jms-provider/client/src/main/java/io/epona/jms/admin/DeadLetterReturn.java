@@ -46,21 +46,16 @@ final class DeadLetterReturn {
                 leftWithoutOrigin += origin.getValue();
             }
         }
-        long count = 0;
-        long leftInFlight = 0;
-        for (int i = 0; i < origins.size() && count < limit; i++) {
+        MessageMove move = new MessageMove(admin, queue, limit, progress);
+        for (int i = 0; i < origins.size() && !move.isAtLimit(); i++) {
             MoveTarget origin = origins.get(i);
             if (origin.isQueue() && admin.queue(origin.destination()) == null) {
                 admin.createQueue(origin.destination());
             }
-            long before = count;
-            long rest = limit == EponaAdmin.NO_LIMIT ? limit : limit - count;
-            MessagesHandled moved =
-                    admin.move(queue, origin, selectorOf(origin), rest, total -> progress.accept(before + total));
-            count += moved.count();
-            leftInFlight += moved.leftInFlight();
+            move.to(origin, selectorOf(origin));
         }
-        return new DeadLettersReturned(count, leftInFlight, leftWithoutOrigin);
+        MessagesHandled moved = move.result();
+        return new DeadLettersReturned(moved.count(), moved.leftInFlight(), leftWithoutOrigin);
     }
 
     /** The key null counts the messages that name neither a queue nor a subscription. */

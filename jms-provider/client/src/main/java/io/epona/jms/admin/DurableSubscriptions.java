@@ -112,6 +112,15 @@ public final class DurableSubscriptions {
     }
 
     /**
+     * Counts the messages that {@link #purge} would remove now, as {@link EponaAdmin#count} does those of a queue.
+     *
+     * @param selector a message selector; empty for all
+     */
+    public MessagesHandled count(String clientId, String name, String selector) throws JMSException {
+        return bulk.count(SubscriptionRequests.purge(clientId, name, selector, false));
+    }
+
+    /**
      * Deletes a subscription, or changes nothing.
      *
      * @param isForced whether to delete it even if it has messages

@@ -367,6 +367,16 @@ public final class EponaAdmin implements AutoCloseable {
     }
 
     /**
+     * Counts the messages that {@link #purge} would remove now, including delayed ones, and those that it would skip.
+     * Requires the same permission.
+     *
+     * @param selector a message selector; empty for all
+     */
+    public MessagesHandled count(String queue, String selector) throws JMSException {
+        return bulk.count(MessageRequests.purge(queue, selector, false));
+    }
+
+    /**
      * Moves messages that are in a queue now, except those in flight, to the end of another. They keep everything they
      * were sent with, including a delivery delay, except their destination; their delivery count is reset. Expired
      * messages are left to the broker's expiry handling.
@@ -375,10 +385,14 @@ public final class EponaAdmin implements AutoCloseable {
      * @param limit the maximum number of messages
      * @param progress periodically receives the number moved so far
      * @return the number moved, and the number skipped because they are in flight
+     * @throws jakarta.jms.ResourceAllocationException if the move has stopped because the target's {@code dropOldest}
+     *     or {@code deadLetter} limit would evict a message; its text says how many have moved and how many remain
      */
     public MessagesHandled move(String queue, String target, String selector, long limit, LongConsumer progress)
             throws JMSException {
-        return move(queue, MoveTarget.ofQueue(target), selector, limit, progress);
+        MessageMove move = new MessageMove(this, queue, limit, progress);
+        move.to(MoveTarget.ofQueue(target), selector);
+        return move.result();
     }
 
     MessagesHandled move(String queue, MoveTarget target, String selector, long limit, LongConsumer progress)
@@ -396,6 +410,7 @@ public final class EponaAdmin implements AutoCloseable {
      * @param limit the maximum number of messages, which are taken from one origin after the other
      * @param progress periodically receives the number returned so far
      * @throws JMSException with code {@code EPONA-5003} if a subscription is catching up or seeking
+     * @throws jakarta.jms.ResourceAllocationException as {@link #move} does, once the other origins have their messages
      */
     public DeadLettersReturned returnDeadLetters(String queue, String selector, long limit, LongConsumer progress)
             throws JMSException {

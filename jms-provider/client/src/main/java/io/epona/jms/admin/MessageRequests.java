@@ -25,6 +25,7 @@ final class MessageRequests {
      */
     static BulkRequest purge(String queue, String selector, boolean isForced) {
         return (cursor, count) -> new AdminRequest<>(
+                count == 0 ? Protocol.COUNT_VERSION : Protocol.MIN_VERSION,
                 ShardRouting.WHERE_PRESENT,
                 BulkStepResult.class,
                 "purge queue=" + queue,

@@ -6,6 +6,7 @@ import io.epona.jms.link.AdminRequest;
 import io.epona.jms.link.AdminRequestSender.BulkStepResult;
 import io.epona.jms.link.AdminRequestSender.ListingPage;
 import io.epona.jms.link.ShardRouting;
+import io.epona.protocol.Protocol;
 import io.epona.protocol.report.ShardDefinitionRow;
 import io.epona.protocol.text.StartPosition;
 import io.epona.protocol.wire.CreateSubscriptionEncoder;
@@ -72,6 +73,7 @@ public final class SubscriptionRequests {
     /** @param isAll whether the purge has neither a selector nor a limit, and so ends a catch-up */
     public static BulkRequest purge(String clientId, String name, String selector, boolean isAll) {
         return (cursor, count) -> new AdminRequest<>(
+                count == 0 ? Protocol.COUNT_VERSION : Protocol.MIN_VERSION,
                 ShardRouting.WHERE_PRESENT,
                 BulkStepResult.class,
                 "purge subscription=" + name,

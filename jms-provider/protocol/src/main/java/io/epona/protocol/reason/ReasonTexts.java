@@ -40,6 +40,9 @@ public final class ReasonTexts {
     /** The reason why a target with a full disk is not ready for transfers. */
     public static final String DISK_FULL = "disk is full";
 
+    /** Begins the reason for refusing messages that would make a limit of their target evict others. */
+    public static final String WOULD_EVICT = "target would evict messages at its limit";
+
     /** Ends the subject of a backlog to which a catch-up or a seek is still adding history. */
     public static final String CATCHING_UP = " catchingUp=true";
 
@@ -53,7 +56,27 @@ public final class ReasonTexts {
                     + " reason=\"(?:" + NO_SUCH_QUEUE + "|" + NO_SUCH_TOPIC + ")\"",
             Pattern.DOTALL);
 
+    private static final Pattern ROOM = Pattern.compile(WOULD_EVICT + ": room=(\\d{1,9})");
+
     private ReasonTexts() {}
+
+    /** Encodes the refusal of a transfer of which only so many messages, at least one, would fit. */
+    public static String withRoomFor(int count) {
+        return WOULD_EVICT + ": room=" + count;
+    }
+
+    /** The count of {@link #withRoomFor}; 0 for any other refusal. */
+    public static int roomOf(String refusal) {
+        Matcher room = ROOM.matcher(refusal);
+        return room.matches() ? Integer.parseInt(room.group(1)) : 0;
+    }
+
+    /** Whether the message of an exception says that a move has reached an evicting limit of its target. */
+    public static boolean isWouldEvict(String message) {
+        ErrorCode code = codeOf(message);
+        return code == ErrorCode.RESOURCES_EXHAUSTED
+                && message.substring(code.label().length()).stripLeading().startsWith(WOULD_EVICT);
+    }
 
     /** Encodes a blocker. */
     public static String withReason(String subject, String reason) {

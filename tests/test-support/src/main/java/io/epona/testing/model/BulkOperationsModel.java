@@ -4,6 +4,7 @@ import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.ObservedDelivery;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -55,9 +56,38 @@ public final class BulkOperationsModel {
         return taken.size();
     }
 
+    /** Whether a move would stop early, because its target would evict a message for the next one. */
+    public boolean stopsAtLimit(
+            ModelDestinationName queue, ModelDestinationName target, ModelSelector selector, int limit) {
+        List<ModelMessageCopy> wanted = sweepable(topology.find(queue).queue, selector, limit);
+        return fitting(wanted, target).size() < wanted.size();
+    }
+
+    /** Messages that are in flight or delayed take room, too. A sole message always fits. */
+    private List<ModelMessageCopy> fitting(List<ModelMessageCopy> wanted, ModelDestinationName target) {
+        ModelDestinationPolicy policy = topology.policy(target);
+        List<ModelMessageCopy> held = new ArrayList<>(topology.find(target).queue.copies);
+        for (int i = 0; i < wanted.size() && policy.evicts(); i++) {
+            held.add(wanted.get(i));
+            if (DestinationTopologyModel.reaches(held.size() - 1, policy.number("maxMessages"))
+                    || held.size() > 1
+                            && DestinationTopologyModel.reaches(
+                                    DestinationTopologyModel.bytesOf(held), policy.number("maxBytes"))) {
+                return wanted.subList(0, i);
+            }
+        }
+        return wanted;
+    }
+
+    /** Whether a message that is moved there may make room for the next, by replacing a last value. */
+    public boolean makesRoom(ModelDestinationName target) {
+        ModelDestinationPolicy policy = topology.policy(target);
+        return policy.hasLimit() && policy.evicts() && policy.hasLastValueKey();
+    }
+
     /** @return how many messages it takes */
     public int move(ModelDestinationName queue, ModelDestinationName target, ModelSelector selector, int limit) {
-        List<ModelMessageCopy> taken = sweepable(topology.find(queue).queue, selector, limit);
+        List<ModelMessageCopy> taken = fitting(sweepable(topology.find(queue).queue, selector, limit), target);
         for (ModelMessageCopy copy : taken) {
             ModelMessage moved = copy.message().movedTo(target, copy.message().expirationMs());
             long dueMs = copy.isWaiting() ? copy.dueMs : 0;

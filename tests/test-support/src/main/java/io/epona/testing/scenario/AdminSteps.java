@@ -6,6 +6,7 @@ import io.epona.testing.driver.ModelRoute;
 import io.epona.testing.driver.ModelScheduleSpec;
 import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.ModelTestFeature;
+import io.epona.testing.model.BulkOperationsModel;
 import io.epona.testing.model.ModelConsumer;
 import io.epona.testing.model.ModelQueue;
 import io.epona.testing.model.ModelViolation;
@@ -171,13 +172,21 @@ final class AdminSteps {
             return;
         }
         ModelSelector selector = trial.selector();
-        int limit = limitFor(trial, target, limit(trial));
+        BulkOperationsModel sweeps = trial.model.sweeps();
+        int limit = sweeps.makesRoom(target) ? 1 : limitFor(trial, target, limit(trial));
         trial.note("move " + queue + " to " + target + " " + selector + " limit=" + limit);
+        // A crash would make room in the target, by dropping its non-persistent messages.
+        boolean isStopped = sweeps.stopsAtLimit(queue, target, selector, limit);
         BrokerResponse response = sweep(
                 trial,
-                limit == Integer.MAX_VALUE && isQuiet(trial),
+                limit == Integer.MAX_VALUE && isQuiet(trial) && !isStopped,
                 () -> trial.admin.move(queue, target, selector, limit));
-        trial.expectCount(trial.model.sweeps().move(queue, target, selector, limit), response);
+        int count = sweeps.move(queue, target, selector, limit);
+        if (isStopped) {
+            trial.expect(false, response);
+        } else {
+            trial.expectCount(count, response);
+        }
     }
 
     static void reschedule(TrialContext trial) {

@@ -6,6 +6,7 @@ import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.backlog.BacklogIndex;
+import io.epona.broker.destination.backlog.RoomBeforeEviction;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.policy.ShardMembership;
@@ -171,23 +172,14 @@ public final class TransferStore {
         }
     }
 
-    /**
-     * Refuses messages that would make a limit evict others. A limit that only holds back senders may be exceeded. In a
-     * wildcard subscription, each topic has its own limits.
-     */
+    /** Refuses messages that would make a limit evict others. */
     private void checkLimits(MessageQueue queue, String destination, LongSummaryStatistics sizes)
             throws RequestRejectedException {
         DestinationLimits limits =
                 destinations.policies().limits(destination, queue.fullName().isTopic());
-        if (limits.isForOldest()) {
-            BacklogIndex index = BacklogIndex.of(queue);
-            long count = sizes.getCount() + (index == null ? queue.messageCount() : index.messageCount(destination));
-            long bytes = sizes.getSum() + (index == null ? queue.byteCount() : index.byteCount(destination));
-            require(
-                    (limits.maxMessages() == 0 || count <= limits.maxMessages())
-                            && (limits.maxBytes() == 0 || bytes <= limits.maxBytes()),
-                    "target would evict messages at its limit");
-        }
+        require(
+                new RoomBeforeEviction(queue, destination, limits).take(sizes.getCount(), sizes.getSum()),
+                ReasonTexts.WOULD_EVICT);
     }
 
     private static void require(boolean isMet, String problem) throws RequestRejectedException {
@@ -233,7 +225,12 @@ public final class TransferStore {
             require(CrossShardMover.shardFor(shards, name, group) == shards.shard(), ReasonTexts.MAP_CHANGED);
         }
         require(name.isTopic() || destinations.findQueue(name.destination()) != null, ReasonTexts.NO_SUCH_QUEUE);
-        return targets.require(name);
+        MoveTargets.Target target = targets.require(name);
+        List<BacklogTransfer.Entry> entries = transfer.entries();
+        int room =
+                targets.requireRoom(target, entries.size(), i -> entries.get(i).message());
+        require(room == entries.size(), ReasonTexts.withRoomFor(room));
+        return target;
     }
 
     /** Like {@link #store}, but publishes the messages as a move between two queues of one broker does. */

@@ -113,6 +113,27 @@ class CrossShardRetrySimulationTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"dropOldest", "deadLetter"})
+    void shouldStopWhereTheOtherShardWouldEvict(String atLimit) {
+        try (SimulatedShards shards = new SimulatedShards(false)) {
+            shards.run(admin -> {
+                failAndMove(shards, admin, 1);
+                admin.setQueueProperties("orders", false, Map.of("maxMessages", "5", "atLimit", atLimit));
+
+                JMSException stop = assertThrows(JMSException.class, () -> retry(admin, "", EponaAdmin.NO_LIMIT));
+
+                assertEquals(
+                        "EPONA-2004 target would evict messages at its limit: target=queue://orders maxMessages=5"
+                                + " atLimit=" + atLimit + " shard=1 moved=5 remaining=" + (COUNT - 5),
+                        stop.getMessage());
+                admin.setQueueProperties("orders", false, Map.of("maxMessages", "" + COUNT));
+                assertEquals(COUNT - 5, retry(admin, "", EponaAdmin.NO_LIMIT));
+                assertRetriedOnceInOrder(shards);
+            });
+        }
+    }
+
     @Test
     void shouldCountAndLimitMessagesThatAreReadFromTheDisk() {
         try (SimulatedShards shards = new SimulatedShards(false)) {

@@ -1,5 +1,7 @@
 package io.epona.system.jms.limits;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import jakarta.jms.ResourceAllocationException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -95,6 +97,35 @@ class DeadLetterReturnTest extends SmallSegmentsTest {
         assertEquals(1, returned.getIntProperty("JMSXDeliveryCount"));
         assertEquals(0, backlogOf("audit"));
         assertEquals(0, admin.queue("dead").messages());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"events.eu,dropOldest", "events.eu,deadLetter", "events.#,dropOldest"})
+    void shouldEvictNothingFromAFullSubscriptionAndStillServeTheOthers(String subscribed, String atLimit)
+            throws Exception {
+        MessageConsumer billing = subscribe(subscribed, "billing");
+        admin.setTopicProperties(subscribed, false, Map.of("maxDeliveries", "1", "deadLetterQueue", "dead"));
+        MessageConsumer audit = subscribe(TOPIC, "audit");
+        for (int i = 0; i < 3; i++) {
+            publish(DeliveryMode.PERSISTENT);
+            fail(billing);
+            fail(audit);
+        }
+        billing.close();
+        audit.close();
+        publish(DeliveryMode.PERSISTENT);
+        admin.durableSubscriptions().purge("it's me", "audit", "", 1, _ -> {});
+        admin.setTopicProperties(TOPIC, false, Map.of("maxMessages", "3", "atLimit", atLimit));
+
+        JMSException stop = assertThrows(ResourceAllocationException.class, this::returnAll);
+
+        assertEquals(
+                "EPONA-2004 target would evict messages at its limit: target=topic://events.eu subscription=billing"
+                        + " maxMessages=3 atLimit=" + atLimit + " moved=5 remaining=1",
+                stop.getMessage());
+        assertEquals(3, backlogOf("billing"));
+        assertEquals(3, backlogOf("audit"));
+        assertEquals(1, admin.queue("dead").messages());
     }
 
     @Test
