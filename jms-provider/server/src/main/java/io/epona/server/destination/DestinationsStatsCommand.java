@@ -1,5 +1,7 @@
 package io.epona.server.destination;
 
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.TimeUnit;
 import io.epona.jms.admin.DestinationInfo;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.SubscriptionInfo;
@@ -30,9 +32,14 @@ import picocli.CommandLine.Parameters;
 /** Shows one queue or topic. */
 @Command(
         name = "stats",
-        description = "Show the statistics of a queue, or of a topic and each of its durable subscriptions.",
+        description = {
+            "Show the statistics of a queue, or of a topic and each of its durable subscriptions.",
+            "Without --json, also shows the age of the oldest message, and the messages received and acknowledged per second, which it measures for one second."
+        },
         exitCodeList = {"0:success", "1:failed, or no such destination", "2:usage error", PartialResults.EXIT_CODE})
 final class DestinationsStatsCommand implements Callable<Integer> {
+    private static final long SAMPLE_NS = TimeUnit.SECONDS.toNanos(1);
+
     @Parameters(paramLabel = "DESTINATION", description = "queue://name or topic://name")
     private String destination;
 
@@ -41,54 +48,59 @@ final class DestinationsStatsCommand implements Callable<Integer> {
 
     private record Statistics(
             @Inline DestinationSummaryRow summary,
+            @Inline Flow flow,
             @Inline Map<String, Object> limits,
             @Inline DuplicateWindow window) implements Row {}
 
     private record DuplicateWindow(long duplicateIds, long duplicateWindow, long effectiveDuplicateWindow)
             implements Row {}
 
-    private record Subscription(
-            String clientId, String subscription, long messages, long inFlight, long bytes, long consumers)
-            implements Row {
-        static Subscription of(SubscriptionInfo info) {
-            return new Subscription(
-                    info.clientId(), info.name(), info.messages(), info.inFlight(), info.bytes(), info.consumers());
-        }
-    }
+    private record Flow(long oldestMs, long inPerSecond, long outPerSecond) implements Row {}
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         AdminDestination target = AdminDestination.ofArgument(destination);
         try (EponaAdmin admin = options.connectForListing();
                 PrintWriter out = options.output()) {
-            DestinationInfo info = target.find(admin);
-            if (info == null) {
-                throw new CommandFailedException(
-                        CliExitCode.FAILED, "no such destination: destination=" + destination, null);
+            DestinationFigures figures = read(admin, target);
+            Flow flow = null;
+            if (!options.isJson()) {
+                DestinationFigures before = figures;
+                long startNs = System.nanoTime();
+                LockSupport.parkNanos(SAMPLE_NS);
+                figures = read(admin, target);
+                flow = flow(before, figures, System.nanoTime() - startNs);
             }
-            List<SubscriptionInfo> subscriptions = target.isTopic() ? admin.subscriptions(target.name()) : List.of();
-            Optional<DestinationRow> report = report(admin);
-            print(
-                    out,
-                    new Statistics(
-                            DestinationSummaryRow.of(info),
-                            report.map(DestinationsStatsCommand::limits).orElse(null),
-                            report.filter(row -> options.isJson() && row.duplicateIds() > 0)
-                                    .map(row -> new DuplicateWindow(
-                                            row.duplicateIds(), row.duplicateWindow(), row.effectiveDuplicateWindow()))
-                                    .orElse(null)));
-            subscriptions.forEach(subscription -> print(out, Subscription.of(subscription)));
+            DestinationRow row = figures.own();
+            DuplicateWindow window = options.isJson() && row.duplicateIds() > 0
+                    ? new DuplicateWindow(row.duplicateIds(), row.duplicateWindow(), row.effectiveDuplicateWindow())
+                    : null;
+            print(out, new Statistics(DestinationSummaryRow.of(figures.info()), flow, limits(row), window));
+            figures.subscriptions(admin, !options.isJson()).forEach(subscription -> print(out, subscription));
         }
         return options.listingExitCode();
     }
 
-    /**
-     * Fetches the destination's row, with the limits in effect: from its properties, or else from the configuration.
-     */
-    private Optional<DestinationRow> report(EponaAdmin admin) throws JMSException {
-        return BrokerReports.list(admin, ReportType.DESTINATIONS, destination).stream()
-                .filter(row -> row.destination().equals(destination))
-                .findFirst();
+    private DestinationFigures read(EponaAdmin admin, AdminDestination target)
+            throws CommandFailedException, JMSException {
+        DestinationFigures figures = DestinationFigures.read(admin, target);
+        if (figures == null) {
+            throw new CommandFailedException(
+                    CliExitCode.FAILED, "no such destination: destination=" + destination, null);
+        }
+        return figures;
+    }
+
+    private static Flow flow(DestinationFigures before, DestinationFigures now, long elapsedNs) {
+        return new Flow(
+                now.oldestMs(),
+                perSecond(now.own().received() - before.own().received(), elapsedNs),
+                perSecond(now.acknowledged() - before.acknowledged(), elapsedNs));
+    }
+
+    /** A restart resets the counters, which is no traffic. */
+    private static long perSecond(long change, long elapsedNs) {
+        return Math.round(Math.max(0, change) * (double) TimeUnit.SECONDS.toNanos(1) / elapsedNs);
     }
 
     /** Returns the limits that are set. It is a map because {@code atLimit} follows whichever comes first. */

@@ -1,5 +1,7 @@
 package io.epona.server.message;
 
+import io.epona.protocol.Protocol;
+import io.epona.jms.message.EponaMessage;
 import static io.epona.protocol.row.Column.Omit.IF_NULL;
 
 import io.epona.protocol.row.Column;
@@ -19,8 +21,20 @@ import java.io.PrintWriter;
 import java.util.Enumeration;
 import java.util.Map;
 
-/** Prints browsed messages, one per line: their headers or, as JSON, also their properties and bodies. */
+/** Prints browsed messages, one per line: a summary or, as JSON, their headers, properties and bodies. */
 public final class BrowsedMessagePrinter {
+    private static final int BODY_START_LENGTH = 80;
+
+    /** @param body its start, which ends with three dots if there is more */
+    private record SummaryRow(
+            @Inline MessageHeadersRow headers,
+            @Column(omit = IF_NULL) Object deadLetterCause,
+            @Column(omit = IF_NULL) Object attempts,
+            @Column(omit = IF_NULL) Object origin,
+            String bodyKind,
+            String body)
+            implements Row {}
+
     private record MessageRow(
             @Inline MessageHeadersRow headers,
             @Column(omit = IF_NULL) String replyTo,
@@ -40,9 +54,38 @@ public final class BrowsedMessagePrinter {
                 JsonWriter.write(rowOf(message), out::write);
                 out.println();
             } else {
-                out.println(KeyValueFormat.of(MessageHeadersRow.of(message)));
+                out.println(KeyValueFormat.of(summaryOf(message)));
             }
         }
+    }
+
+    private static Row summaryOf(Message message) throws JMSException {
+        Object origin = message.getObjectProperty("JMS_Epona_OriginalDestination");
+        Object cause = message.getObjectProperty("JMS_Epona_DeadLetterCause");
+        // A message keeps the properties of a dead letter when it returns.
+        boolean isDeadLetter = cause != null
+                && message.getJMSDestination() instanceof Queue queue
+                && !uriOf(queue).equals(origin);
+        return new SummaryRow(
+                MessageHeadersRow.of(message),
+                isDeadLetter ? cause : null,
+                isDeadLetter ? message.getObjectProperty("JMS_Epona_DeliveryCount") : null,
+                isDeadLetter ? origin : null,
+                MessageDisplayFields.bodyKind(message),
+                startOfBody(message));
+    }
+
+    /** A large body is not decoded, so that listing it takes no more heap than receiving it. */
+    private static String startOfBody(Message message) throws JMSException {
+        if (message instanceof EponaMessage own && own.receivedBodyLength() > Protocol.MAX_MESSAGE_LENGTH) {
+            return "...";
+        }
+        String start = LazilyGeneratedText.join(MessageBodyFormat.of(message).truncate(BODY_START_LENGTH + 1));
+        if (start.length() <= BODY_START_LENGTH) {
+            return start;
+        }
+        boolean splitsPair = Character.isLowSurrogate(start.charAt(BODY_START_LENGTH));
+        return start.substring(0, BODY_START_LENGTH - (splitsPair ? 1 : 0)) + "...";
     }
 
     /** A message with its headers, properties and body. A null text has no body field, as in an export. */

@@ -22,7 +22,8 @@ import picocli.CommandLine.Parameters;
         name = "browse",
         description = {
             "List the messages in a queue in delivery order, including in-flight ones, without consuming them.",
-            "With --json, also prints properties and bodies; bodies are formatted as by epona receive."
+            "Prints the headers, the start of the body, and a dead letter's cause, attempts and origin.",
+            "With --json, prints all properties and whole bodies; bodies are formatted as by epona receive."
         },
         exitCodeList = {"0:success", "1:failed", "2:usage error", PartialResults.EXIT_CODE})
 final class MessagesBrowseCommand implements Callable<Integer> {

@@ -15,7 +15,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Move the current messages of a queue to the tail of another, and print the count.",
             "Only their destination changes; delivery delays are preserved.",
-            "Messages that are in flight or locked by an XA branch stay, and are counted as leftInFlight."
+            "Messages that are in flight or locked by an XA branch stay, and are counted as leftInFlight.",
+            "A move evicts nothing: at a dropOldest or deadLetter limit of the target, it fails and says how many messages remain."
         },
         exitCodeList = {"0:success", "1:failed; standard error shows the progress made", "2:usage error"})
 final class MessagesMoveCommand implements Callable<Integer> {

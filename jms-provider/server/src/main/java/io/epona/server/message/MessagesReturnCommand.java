@@ -18,7 +18,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Move dead letters back to the queues and durable subscriptions that they came from, and print the count.",
             "A topic's other subscriptions do not get them again. Messages that are in flight or locked by an XA branch stay, and are counted as leftInFlight.",
-            "Those whose subscription or temporary queue is gone, or that are no dead letters, stay as leftWithoutOrigin."
+            "Those whose subscription or temporary queue is gone, or that are no dead letters, stay as leftWithoutOrigin.",
+            "A return evicts nothing: an origin at a dropOldest or deadLetter limit gets no more, and the command fails and says how many messages remain."
         },
         footer = "  epona messages return queue://DLQ.orders",
         exitCodeList = {

@@ -1,5 +1,8 @@
 package io.epona.server.cli;
 
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import java.util.concurrent.atomic.AtomicBoolean;
+import jakarta.jms.JMSConsumer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -69,7 +72,7 @@ class AdministrationSystemTest {
                         + "\"bytes\":0,\"consumers\":0}"),
                 output("destinations", "list", "a.*", "--json"));
         assertEquals(
-                List.of("destination=topic://news messages=0 inFlight=0 delayed=0 bytes=0 consumers=0 subscriptions=0"),
+                List.of("destination=topic://news messages=0 inFlight=0 delayed=0 bytes=0 consumers=0 subscriptions=0" + " oldestMs=0 inPerSecond=0 outPerSecond=0"),
                 output("destinations", "stats", "topic://news"));
         assertEquals(
                 CliExitCode.FAILED,
@@ -132,6 +135,67 @@ class AdministrationSystemTest {
         String stats = output("destinations", "stats", "queue://orders").getFirst();
 
         assertTrue(stats.contains(" maxMessages=9 atLimit=refuse"), stats);
+    }
+
+    @Test
+    void shouldExplainABacklogButLeaveTheJsonFieldsAlone() throws Exception {
+        AtomicBoolean isSending = new AtomicBoolean(true);
+        Thread sender = Thread.ofPlatform().start(() -> {
+            try (JMSContext context = new EponaConnectionFactory(broker.uri()).createContext()) {
+                while (isSending.get()) {
+                    context.createProducer().send(context.createQueue("orders"), "more");
+                }
+            }
+        });
+        String stats;
+        try {
+            stats = output("destinations", "stats", "queue://orders").getFirst();
+        } finally {
+            isSending.set(false);
+            sender.join();
+        }
+
+        assertTrue(stats.matches(".* oldestMs=[1-9]\\d* inPerSecond=[1-9]\\d* outPerSecond=0"), stats);
+        String json = output("destinations", "stats", "queue://orders", "--json").getFirst();
+        assertTrue(json.endsWith("\"consumers\":0}"), json);
+    }
+
+    @Test
+    void shouldShowDeadLettersAndReturnOnlyThoseThatFit() throws Exception {
+        output("destinations", "set", "queue://orders", "maxDeliveries=1");
+        try (JMSContext context = new EponaConnectionFactory(broker.uri()).createContext(JMSContext.SESSION_TRANSACTED)) {
+            JMSConsumer consumer = context.createConsumer(context.createQueue("orders"), "index < 2");
+            for (int i = 0; i < 2; i++) {
+                assertNotNull(consumer.receive(30_000));
+                context.rollback();
+            }
+        }
+        String letter = output("messages", "browse", "queue://DLQ.orders").getFirst();
+        String tail = " deadLetterCause=maxDeliveries attempts=1 origin=queue://orders bodyKind=text body=\"text 0\"";
+        assertTrue(letter.endsWith(tail), letter);
+        output("destinations", "set", "queue://orders", "maxMessages=4", "atLimit=dropOldest");
+
+        CliResult stopped = CliResult.run("", withUrl("messages", "return", "queue://DLQ.orders"));
+
+        assertEquals(CliExitCode.FAILED, stopped.exitCode());
+        assertTrue(stopped.err().toString().contains("atLimit=dropOldest moved=1 remaining=1"), stopped::toString);
+        List<String> queued = output("messages", "browse", "queue://orders");
+        assertEquals(4, queued.size());
+        assertTrue(queued.getLast().endsWith(" deliveryCount=1 bodyKind=text body=\"text 0\""), queued::toString);
+    }
+
+    @Test
+    void shouldShowOnlyTheStartOfABody() throws Exception {
+        String start = "x".repeat(79);
+        try (JMSContext context = new EponaConnectionFactory(broker.uri()).createContext()) {
+            for (String end : List.of("", "y", "yz", "\uD83D\uDC0E", "\n")) {
+                context.createProducer().send(context.createQueue("long"), start + end);
+            }
+        }
+
+        assertEquals(
+                List.of(start, start + "y", start + "y...", start + "...", '"' + start + "\\" + "u000a\""),
+                output("messages", "browse", "queue://long").stream().map(line -> line.split(" body=")[1]).toList());
     }
 
     @Test
