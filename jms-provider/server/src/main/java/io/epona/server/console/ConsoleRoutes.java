@@ -92,6 +92,7 @@ public final class ConsoleRoutes {
         routes.add(new HttpRoute(GET, "/api/consumers", reportByDestination(ReportType.CONSUMERS)));
         routes.add(new HttpRoute(GET, "/api/quotas", report(ReportType.QUOTAS)));
         routes.add(new HttpRoute(GET, "/api/destinations", destinations::list, HttpRouteCategory.DESTINATIONS));
+        routes.add(new HttpRoute(GET, "/api/destinations/stats", destinations::stats, HttpRouteCategory.DESTINATIONS));
         routes.addAll(subscriptionRoutes(messages));
         routes.add(HttpRoute.post("/api/destinations/create", destinations::create, "destination"));
         routes.add(HttpRoute.post("/api/destinations/delete", destinations::delete, "destination", "force"));
@@ -101,7 +102,8 @@ public final class ConsoleRoutes {
         routes.add(new HttpRoute(GET, "/api/messages", messages::list, HttpRouteCategory.BROWSE));
         routes.add(
                 HttpRoute.post("/api/messages/replay", messages::replay, "queue", "from", "to", "selector", "target"));
-        routes.add(HttpRoute.post("/api/messages/purge", messages::purge, "queue", "selector", "id"));
+        routes.add(HttpRoute.post("/api/messages/purge", messages::purge, "queue", "selector", "id", "limit"));
+        routes.add(new HttpRoute(GET, "/api/messages/count", messages::count, HttpRouteCategory.BROWSE));
         routes.add(HttpRoute.post("/api/messages/move", messages::move, "queue", "target", "selector", "id"));
         routes.add(HttpRoute.post("/api/messages/return", messages::sendBack, "queue", "selector", "id")
                 .on(HttpRouteCategory.BROWSE));
@@ -135,7 +137,9 @@ public final class ConsoleRoutes {
                 new HttpRoute(GET, "/api/subscriptions", api::list, HttpRouteCategory.DESTINATIONS),
                 new HttpRoute(
                         GET, "/api/subscriptions/messages", messages::listOfSubscription, HttpRouteCategory.BROWSE),
-                HttpRoute.post("/api/subscriptions/purge", api::purge, "subscription", "clientId", "selector", "id"),
+                HttpRoute.post("/api/subscriptions/purge", api::purge, "subscription", "clientId", "selector", "id", "limit"),
+                new HttpRoute(GET, "/api/subscriptions/count", api::count, HttpRouteCategory.BROWSE),
+                HttpRoute.post("/api/subscriptions/unsubscribe", api::unsubscribe, "subscription", "clientId"),
                 HttpRoute.post("/api/subscriptions/delete", api::delete, "subscription", "clientId", "force"));
     }
 }

@@ -1,5 +1,12 @@
 package io.epona.server.console;
 
+import java.util.stream.Collectors;
+import java.util.Set;
+import io.epona.server.shell.DeletionResult;
+import io.epona.server.destination.DestinationFigures;
+import io.epona.protocol.row.Row;
+import io.epona.protocol.report.DestinationRow;
+import io.epona.jms.admin.DestinationInfo;
 import io.epona.jms.admin.Paused;
 import io.epona.server.console.DestinationRateTracker.RatedDestination;
 import io.epona.server.destination.AdminDestination;
@@ -29,11 +36,8 @@ final class DestinationApi {
             Collections.synchronizedMap(new WeakHashMap<>());
 
     HttpHandlerResponse list(HttpHandlerRequest request) throws HttpException, JMSException {
-        HttpUserBrokerConnection connection = request.connection();
         String search = request.text("search", "").toLowerCase(Locale.ROOT);
-        List<RatedDestination> found =
-                new ArrayList<>(traffic.computeIfAbsent(connection, _ -> new DestinationRateTracker())
-                        .read(connection.admin(), request.missingShards()));
+        List<RatedDestination> found = new ArrayList<>(rated(request));
         found.removeIf(row -> !row.destination().toLowerCase(Locale.ROOT).contains(search));
         sort(found, request.text("sort", "destination"));
         int offset = Math.min(found.size(), request.number("offset", 0, MAX_OFFSET));
@@ -44,6 +48,51 @@ final class DestinationApi {
             page.forEach(rows);
             return Map.of("total", total);
         });
+    }
+
+    /** @param wildcardMessages how many of a topic's messages are in wildcard subscriptions */
+    private record Statistics(
+            RatedDestination destination, long wildcardMessages, List<DestinationFigures.Subscription> subscriptions)
+            implements Row {}
+
+    /** Unlike a row of the list, the counts are never cached, and those of a topic include wildcard subscriptions. */
+    HttpHandlerResponse stats(HttpHandlerRequest request) throws HttpException, JMSException {
+        AdminDestination destination = destination(request);
+        DestinationFigures figures = DestinationFigures.read(request.connection().admin(), destination);
+        if (figures == null) {
+            throw new HttpException(HttpException.NOT_FOUND, "no such destination: destination=" + destination.uri());
+        }
+        DestinationInfo info = figures.info();
+        Map<String, Object> row = figures.own().toMap();
+        row.putAll(Map.of(
+                "messages", info.messages(),
+                "bytes", info.bytes(),
+                "inFlight", info.inFlight(),
+                "delayed", info.delayed(),
+                "consumers", info.consumers(),
+                "subscriptions", info.subscriptions(),
+                "oldestMs", figures.oldestMs()));
+        Set<String> parts = figures.rows().map(DestinationRow::destination).collect(Collectors.toSet());
+        Double inRate = null;
+        Double outRate = null;
+        for (RatedDestination each : rated(request)) {
+            if (each.inRate() != null && parts.contains(each.destination())) {
+                if (each.destination().equals(destination.uri())) {
+inRate = each.inRate();
+}
+                outRate = each.outRate() + (outRate == null ? 0 : outRate);
+            }
+        }
+        return HttpHandlerResponse.json(new Statistics(
+                new RatedDestination(row, inRate, outRate),
+                figures.wildcardMessages(),
+                figures.subscriptions(request.connection().admin(), true)));
+    }
+
+    private List<RatedDestination> rated(HttpHandlerRequest request) throws HttpException, JMSException {
+        HttpUserBrokerConnection connection = request.connection();
+        return traffic.computeIfAbsent(connection, _ -> new DestinationRateTracker())
+                .read(connection.admin(), request.missingShards());
     }
 
     /** Sorts by a column, in descending order if its name has a leading minus. */
@@ -72,13 +121,17 @@ final class DestinationApi {
     HttpHandlerResponse create(HttpHandlerRequest request) throws HttpException, JMSException {
         AdminDestination destination = destination(request);
         destination.create(request.connection().admin());
+        traffic.remove(request.connection());
         return HttpHandlerResponse.json(Map.of("created", destination.uri()));
     }
 
     HttpHandlerResponse delete(HttpHandlerRequest request) throws HttpException, JMSException {
         AdminDestination destination = destination(request);
         boolean isForced = request.flag("force");
-        return HttpHandlerResponse.json(destination.delete(request.connection().admin(), isForced));
+        DeletionResult result = destination.delete(request.connection().admin(), isForced);
+        // The cached list still has the destination.
+        traffic.remove(request.connection());
+        return HttpHandlerResponse.json(result);
     }
 
     HttpHandlerResponse pause(HttpHandlerRequest request) throws HttpException, JMSException {

@@ -36,13 +36,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** The API handlers that browse, purge, move and replay the messages of a queue, and browse those of a subscription. */
+/** The API handlers that browse, count, purge, move and replay the messages of a queue, and browse those of a subscription. */
 final class MessageApi {
     private static final int DEFAULT_MESSAGES = 20;
     private static final int MAX_MESSAGES = 1_000;
     /** Browsing to an offset reads all earlier messages. */
     private static final int MAX_OFFSET = 100_000;
 
+    private static final int MAX_LIMIT = 999_999_999;
     private static final int DEFAULT_BODY = 10_000;
     private static final int MAX_BODY = 32 * 1024 * 1024;
 
@@ -167,7 +168,23 @@ final class MessageApi {
     HttpHandlerResponse purge(HttpHandlerRequest request) throws HttpException, JMSException {
         String queue = DestinationUriParser.queueName(request.require("queue"));
         EponaAdmin admin = request.connection().admin();
-        return handled("purged", admin.purge(queue, selectorOfChange(request), EponaAdmin.NO_LIMIT, _ -> {}));
+        return handled("purged", admin.purge(queue, selectorOfChange(request), limit(request), _ -> {}));
+    }
+
+    /** The most messages that a purge may remove. */
+    static long limit(HttpHandlerRequest request) throws HttpException {
+        return request.all("limit").isEmpty() ? EponaAdmin.NO_LIMIT : request.number("limit", 0, MAX_LIMIT);
+    }
+
+    HttpHandlerResponse count(HttpHandlerRequest request) throws HttpException, JMSException {
+        String queue = DestinationUriParser.queueName(request.require("queue"));
+        return counted(request.connection().admin().count(queue, request.text("selector", "")));
+    }
+
+    private record Count(long messages, long inFlight) implements Row {}
+
+    static HttpHandlerResponse counted(MessagesHandled found) {
+        return HttpHandlerResponse.json(new Count(found.count(), found.leftInFlight()));
     }
 
     HttpHandlerResponse move(HttpHandlerRequest request) throws HttpException, JMSException {

@@ -1,5 +1,7 @@
 package io.epona.server.console;
 
+import jakarta.jms.Connection;
+import io.epona.jms.admin.DurableSubscriptionInfo;
 import io.epona.jms.admin.DurableSubscriptions;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.report.ReportType;
@@ -16,7 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The API handlers that list, purge and delete durable subscriptions. */
+/** The API handlers that list, count, purge and delete durable subscriptions. */
 final class SubscriptionApi {
     private static final int MAX_ROWS = 999_999_999;
 
@@ -76,7 +78,30 @@ final class SubscriptionApi {
         DurableSubscriptions subscriptions = request.connection().admin().durableSubscriptions();
         return MessageApi.handled(
                 "purged",
-                subscriptions.purge(request.text("clientId", ""), name, selector, EponaAdmin.NO_LIMIT, _ -> {}));
+                subscriptions.purge(request.text("clientId", ""), name, selector, MessageApi.limit(request), _ -> {}));
+    }
+
+    HttpHandlerResponse count(HttpHandlerRequest request) throws HttpException, JMSException {
+        String name = request.require("subscription");
+        DurableSubscriptions subscriptions = request.connection().admin().durableSubscriptions();
+        return MessageApi.counted(subscriptions.count(request.text("clientId", ""), name, request.text("selector", "")));
+    }
+
+    /** Deletes a subscription as an application does, for which the permission to receive from its topic is enough. */
+    HttpHandlerResponse unsubscribe(HttpHandlerRequest request) throws HttpException, JMSException {
+        String name = request.require("subscription");
+        String clientId = request.text("clientId", "");
+        DurableSubscriptionInfo found = request.connection().admin().durableSubscriptions().find(clientId, name);
+        if (found == null) {
+            throw new HttpException(HttpException.NOT_FOUND, "no such subscription: subscription=" + name);
+        }
+        try (Connection connection = request.connection().connect()) {
+            if (!clientId.isEmpty()) {
+                connection.setClientID(clientId);
+            }
+            connection.createSession().unsubscribe(name);
+        }
+        return HttpHandlerResponse.json(new DeletionResult(name, found.backlog().messages()));
     }
 
     HttpHandlerResponse delete(HttpHandlerRequest request) throws HttpException, JMSException {

@@ -1,5 +1,5 @@
 // The signed-in user and their permissions, which decide what the pages offer. The broker still checks every request.
-import { callApi } from "./page.js";
+import { callApi } from "./api.js";
 
 /** A request line is limited to 16,384 bytes, and a request to 100 destinations. */
 const BATCH_LENGTH = 8000;
@@ -30,6 +30,23 @@ export async function loadAccess() {
 /** Whether the broker lists destinations, subscriptions, schedules or search results to the user. */
 export function mayList() {
     return me === null || me.monitor || me.anyDestination.administer;
+}
+
+const requirements = {
+    monitor: "the role monitor",
+    administerBroker: "the permission administer on broker",
+    list: "the role monitor, or the permission administer on a destination",
+};
+
+/** Names what the user lacks for a permission on the broker. Returns null if they have it, or if that is not known yet. */
+export function lackOf(permission) {
+    return !permission || me === null || (permission === "list" ? mayList() : me[permission]) ? null : requirements[permission];
+}
+
+/** Throws unless the broker serves requests. It is the refresh of a page that has nothing else to ask. */
+export async function checkBroker() {
+    // Any user may ask for a subscription by its name, and none has this one.
+    await callApi("subscriptions", { subscription: "\t" });
 }
 
 /** Returns a map from each destination to the user's permissions on it. */

@@ -1,5 +1,6 @@
 // Charts of the last hour, from the samples that the broker keeps.
-import { callApi, count, duration, h, timeZone } from "./page.js";
+import { callApi } from "./api.js";
+import { count, duration, h, timeZone } from "./page.js";
 
 const HEIGHT = 170;
 const MIN_SPAN_S = 300;

@@ -1,6 +1,7 @@
 // The list of connections and consumers, and the page of one connection.
 import { me, needs } from "./access.js";
-import { action, bytes, callApi, confirmDialog, count, h, heading, link, render, table, tile, time } from "./page.js";
+import { callApi, findApi } from "./api.js";
+import { action, bytes, confirmDialog, count, h, heading, link, render, table, tile, time } from "./page.js";
 
 /** The console's own connections are in-VM. */
 function addressOf(row) {
@@ -46,7 +47,7 @@ function closeButton(row) {
             return null;
         }
         await callApi("connections/close", { connection: row.connection }, "POST");
-        return "closed";
+        return `connection ${row.clientId || row.address} closed`;
     }, "danger"));
 }
 
@@ -112,8 +113,7 @@ function identification(row) {
 export function connectionPage(id) {
     const root = h("div");
     return { root, refresh: async () => {
-        const { connection: row, rows: consumers } = await callApi("connections/details", { connection: id })
-            .catch((error) => error.status === 404 ? {} : Promise.reject(error));
+        const { connection: row, rows: consumers } = await findApi("connections/details", { connection: id }) ?? {};
         if (!row) {
             render(root, h("h1", {}, `Connection ${id}`), h("p", {}, "This connection is closed."));
             return;

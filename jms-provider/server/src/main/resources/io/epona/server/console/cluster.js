@@ -1,6 +1,7 @@
 // The cluster as this node sees it. It is the only page that a follower can show.
 import { me, needs } from "./access.js";
-import { action, age, callApi, bytes, count, findingList, h, confirmDialog, render, table, tile } from "./page.js";
+import { callApi } from "./api.js";
+import { action, age, bytes, count, findingList, h, confirmDialog, render, table, tile } from "./page.js";
 import { isPassiveSite } from "./site.js";
 
 function label(role) {
@@ -42,7 +43,6 @@ async function stepDown() {
 
 export function cluster() {
     const root = h("div");
-    const button = needs("administerBroker", action("Step down…", stepDown, "danger"));
     return { root, refresh: async () => {
         const view = await callApi("cluster");
         const canStepDown = view.leader === view.node && !await isPassiveSite();
@@ -60,7 +60,7 @@ export function cluster() {
                 tile("effects version", count(view.effectsVersion))),
             h("h2", {}, "Members"),
             table(memberColumns(view), view.members),
-            canStepDown ? h("div", { class: "bar" }, button) : null,
+            canStepDown ? h("div", { class: "bar" }, needs("administerBroker", action("Step down…", stepDown, "danger"))) : null,
             view.clusterId ? h("p", { class: "faint" }, `Cluster ID ${view.clusterId}`) : null);
     } };
 }

@@ -1,11 +1,13 @@
 // The console's entry point: routing, periodic refresh and the top-level pages.
-import { action, age, callApi, bytes, count, duration, findingList, h, link, confirmDialog, render, table, showStatus, tile, time } from "./page.js";
-import { loadAccess, mayList, me, needs } from "./access.js";
+import { action, age, bytes, count, destinationOf, duration, findingList, h, link, confirmDialog, render, table, showOutdated, showStatus, tile, time } from "./page.js";
+import { checkBroker, lackOf, loadAccess, mayList, me, needs, permissionsOn } from "./access.js";
+import { NO_RESPONSE, abortReads, callApi, findApi } from "./api.js";
 import { budgets } from "./budgets.js";
 import { charts, depthChart, fsyncChart, rateChart } from "./charts.js";
 import { clientLink, clients, connectionPage } from "./clients.js";
 import { cluster, isFollower, offerCluster } from "./cluster.js";
 import { showIdentity } from "./identity.js";
+import { filterField, pager, recall, remember } from "./lists.js";
 import { destinationPage } from "./queue.js";
 import { offerShards, shards, showMissingShards } from "./shards.js";
 import { isPassiveSite, offerSite, site } from "./site.js";
@@ -14,7 +16,11 @@ import { schedules, search, trace } from "./time.js";
 import { user, users } from "./users.js";
 
 const REFRESH_MS = 2000;
+/** A refresh that takes longer has the page marked as outdated, while its requests go on. */
+const OVERDUE_MS = 4000;
 const PAGE = 50;
+
+const DESTINATION = "name of a queue, or topic://name";
 
 const destinationColumns = [
     { title: "Destination", sort: "destination", name: true, show: (row) =>
@@ -58,7 +64,7 @@ function overview() {
         const warnings = now.warnings ?? [];
         const isHealthy = findings.length + warnings.length === 0;
         render(summary,
-            h("h1", {}, isHealthy ? "Healthy" : "Needs attention"),
+            h("h1", {}, h("span", { class: "if-current" }, isHealthy ? "Healthy" : "Needs attention"), h("span", { class: "if-outdated" }, "State unknown")),
             isHealthy ? h("p", { class: "well" }, "No problems found.") : null,
             findings.length > 0 ? findingList(findings) : null,
             warnings.length > 0 ? h("div", { class: "warnings" }, findingList(warnings)) : null,
@@ -83,55 +89,46 @@ function overview() {
     } };
 }
 
+async function createDestination() {
+    const destination = destinationOf(await confirmDialog("Enter the destination to create.", "Create", DESTINATION) ?? "");
+    if (!destination) {
+        return null;
+    }
+    const maySee = me.monitor || (await permissionsOn(destination)).administer;
+    if (maySee && await findApi("destinations/stats", { destination })) {
+        throw new Error(`${destination} exists already`);
+    }
+    await callApi("destinations/create", { destination }, "POST");
+    return maySee ? `${destination} created` : `${destination} exists now`;
+}
+
 function destinations() {
-    const search = h("input", { type: "search", "aria-label": "Search", placeholder: "filter by name ( / )", id: "search" });
     const list = h("div");
-    const from = h("span", { class: "faint" });
     const open = action("Open…", async () => {
-        const uri = await confirmDialog("Enter the destination to open.", "Open", "queue://name or topic://name");
+        const uri = await confirmDialog("Enter the destination to open.", "Open", DESTINATION);
         if (uri) {
-            location.hash = `#/destination/${encodeURIComponent(uri.includes("://") ? uri : `queue://${uri}`)}`;
+            location.hash = link(destinationOf(uri)).hash;
         }
     });
-    const restriction = h("div", {}, h("p", {}, "Only the destinations that you administer are listed: statistics of the others need"
+    const restriction = h("div", { hidden: true }, h("p", {}, "Only the destinations that you administer are listed: statistics of the others need"
         + " the role monitor. To send or browse, open a destination by its name."), h("div", { class: "bar" }, open));
-    restriction.hidden = true;
-    let offset = 0;
-    let order = "destination";
-    const refresh = async () => {
-        restriction.hidden = me?.monitor ?? true;
-        if (!mayList()) {
-            return;
-        }
-        const page = await callApi("destinations", { search: search.value, sort: order, offset, limit: PAGE });
-        render(list, table(destinationColumns, page.rows, { order, change }));
-        from.textContent = `${count(Math.min(page.total, offset + 1))} to ${count(offset + page.rows.length)} of ${count(page.total)}`;
-        previous.disabled = offset === 0;
-        next.disabled = offset + page.rows.length >= page.total;
-    };
+    let order = recall("order", "destination");
     const change = (column) => {
-        order = order === `-${column}` || order !== column && column === "destination" ? column : `-${column}`;
-        offset = 0;
-        refresh();
+        remember("order", order = order === `-${column}` || order !== column && column === "destination" ? column : `-${column}`);
+        pages.rewind();
+        dispatchEvent(new Event("refresh"));
     };
-    const step = (by) => async () => {
-        offset = Math.max(0, offset + by);
-        await refresh();
-    };
-    const previous = action("Previous", step(-PAGE));
-    const next = action("Next", step(PAGE));
-    search.addEventListener("input", () => {
-        offset = 0;
-        refresh();
-    });
-    const create = action("New…", async () => {
-        const uri = await confirmDialog("Enter the destination to create.", "Create", "queue://name or topic://name");
-        return uri ? `${(await callApi("destinations/create", { destination: uri }, "POST")).created} created` : null;
-    });
+    const pages = pager(PAGE, (range) => callApi("destinations", { search: search.value.trim(), sort: order, ...range }),
+        (rows) => render(list, table(destinationColumns, rows, { order, change })));
+    const search = filterField("filter by name ( / )", pages);
     const root = h("div", {}, h("h1", {}, "Destinations"), restriction,
-        h("div", { class: "bar" }, [search, previous, next, from].map((each) => needs("list", each)), needs("createDestination", create)),
+        h("div", { class: "bar" }, [search, ...pages.controls].map((each) => needs("list", each)),
+            needs("createDestination", action("New…", createDestination))),
         needs("list", list));
-    return { root, refresh };
+    return { root, refresh: async () => {
+        restriction.hidden = me?.monitor ?? true;
+        await (mayList() ? pages.load() : checkBroker());
+    } };
 }
 
 function transactions() {
@@ -215,67 +212,122 @@ function disk() {
 }
 
 const pages = { "": overview, destinations, subscriptions, search, schedules, clients, users, transactions, disk, cluster, site, shards };
-/** Detail pages, each with the navigation entry that it belongs to. */
-const subjects = { destination: [destinationPage, "destinations"], trace: [trace, "search"], user: [user, "users"],
-    subscription: [subscriptionPage, "subscriptions"], connection: [connectionPage, "clients"] };
+/** Detail pages, each with the navigation entry that it belongs to, and the permission that it needs on the broker. */
+const subjects = { destination: [destinationPage, "destinations"], trace: [trace, "search", "monitor"], user: [user, "users", "administerBroker"],
+    subscription: [subscriptionPage, "subscriptions"], connection: [connectionPage, "clients", "monitor"] };
+const forbidden = h("div");
 let page = null;
+let latest = 0;
 let timer = 0;
+let overdueTimer = 0;
 
-async function refresh() {
-    clearTimeout(timer);
-    const shown = page;
-    if (!document.hidden && !document.querySelector("dialog[open]")) {
-        try {
-            // If this fails, the page's own requests tell why.
-            await loadAccess().catch(() => null);
-            await showIdentity();
-            await offerCluster();
-            await offerSite();
-            await offerShards();
-            if (shown !== page) {
-                return;
-            }
-            await shown.refresh();
-            showMissingShards();
-            if (document.getElementById("state").dataset.lost) {
-                showStatus("");
-                delete document.getElementById("state").dataset.lost;
-            }
-        } catch (error) {
-            const fallback = error.status === 503 && (await isFollower() ? "#/cluster" : await isPassiveSite() && "#/site");
-            if (fallback && location.hash !== fallback) {
-                location.replace(fallback);
-                return;
-            }
-            showStatus(error instanceof TypeError ? "The broker does not respond." : error.message, true);
-            document.getElementById("state").dataset.lost = "yes";
-        }
+function showProblem(reason) {
+    showOutdated(page.loadedMs ? `${reason} The figures on this page are from ${time(page.loadedMs)}.` : reason);
+}
+
+async function load(shown, isChanged) {
+    // A broker that is starting cannot say who the user is. The page's own requests then tell why.
+    await loadAccess().catch((error) => error.status === 503 || Promise.reject(error));
+    await showIdentity();
+    await offerCluster();
+    await offerSite();
+    await offerShards();
+    if (shown !== page) {
+        return;
     }
-    if (shown === page) {
-        clearTimeout(timer);
-        timer = setTimeout(refresh, REFRESH_MS);
+    const lack = lackOf(shown.permission);
+    shown.root.hidden = lack !== null;
+    render(forbidden, ...lack ? [h("h1", {}, "Not permitted"), h("p", {}, `This page needs ${lack}.`)] : []);
+    if (!lack) {
+        await shown.refresh(isChanged);
+    }
+}
+
+/** @param isChanged whether the user has just changed something, so that even slow lists must reload */
+async function refresh(isChanged = false) {
+    clearTimeout(timer);
+    clearTimeout(overdueTimer);
+    if (document.hidden) {
+        return;
+    }
+    const turn = ++latest;
+    const startMs = Date.now();
+    overdueTimer = setTimeout(() => showProblem(NO_RESPONSE), OVERDUE_MS);
+    const error = await load(page, isChanged).then(() => null, (cause) => cause);
+    const fallback = error?.status === 503 && (await isFollower() ? "#/cluster" : await isPassiveSite() && "#/site");
+    if (turn !== latest) {
+        return;
+    }
+    clearTimeout(overdueTimer);
+    timer = setTimeout(refresh, REFRESH_MS);
+    if (fallback && location.hash !== fallback && !document.querySelector("dialog[open]")) {
+        location.replace(fallback);
+    } else if (error) {
+        showProblem(error.status ? `${error.message}.` : error.message);
+    } else {
+        page.loadedMs = startMs;
+        showOutdated("");
+        showMissingShards();
+    }
+}
+
+function notFound() {
+    return { root: h("div", {}, h("h1", {}, "No such page"), h("p", {}, "The console has no page at this address. ",
+        h("a", { href: "#/" }, "Go to the start page."))), refresh: checkBroker };
+}
+
+/** Returns the page of an address, with its navigation `entry` and the `permission` that it needs. */
+function pageOf(address) {
+    const [, name, subject] = address.match(/^#?\/?([^/]*)(?:\/(.*))?$/);
+    if (Object.hasOwn(pages, name) && !subject) {
+        // The start page sends a user who is no monitor to the destinations.
+        return { ...pages[name](), entry: name, permission: name && document.querySelector(`nav a[href="#/${name}"]`).dataset.needs };
+    }
+    if (!Object.hasOwn(subjects, name) || subject === undefined) {
+        return notFound();
+    }
+    const [about, entry, permission] = subjects[name];
+    try {
+        return { ...about(decodeURIComponent(subject)), entry, permission };
+    } catch (error) {
+        if (error instanceof URIError || error instanceof SyntaxError) {
+            return notFound();
+        }
+        throw error;
     }
 }
 
 function open() {
-    const [name, subject] = location.hash.replace(/^#\/?/, "").split("/");
-    if (name === "main") {
-        return;
-    }
-    const [about, parent] = subjects[name] ?? [];
-    page = about ? about(decodeURIComponent(subject)) : (pages[name] ?? overview)();
-    document.getElementById("main").replaceChildren(page.root);
+    abortReads();
+    getSelection().removeAllRanges();
+    document.querySelectorAll("dialog").forEach((dialog) => dialog.close(""));
+    page = pageOf(location.hash);
+    render(forbidden);
+    document.getElementById("main").replaceChildren(forbidden, page.root);
     for (const each of document.querySelectorAll("nav a")) {
-        const isHere = each.getAttribute("href") === `#/${parent ?? name}`;
+        const isHere = each.getAttribute("href") === `#/${page.entry}`;
         isHere ? each.setAttribute("aria-current", "page") : each.removeAttribute("aria-current");
     }
-    showStatus("");
+    // The result of an action outlasts its page, which the action may have deleted.
+    if (document.getElementById("state").matches(".bad")) {
+        showStatus("");
+    }
+    showOutdated("");
     refresh();
 }
 
 addEventListener("hashchange", open);
-addEventListener("refresh", refresh);
-addEventListener("visibilitychange", refresh);
+addEventListener("refresh", () => refresh(true));
+addEventListener("visibilitychange", () => {
+    if (!document.hidden && Date.now() - page.loadedMs > REFRESH_MS + OVERDUE_MS) {
+        showProblem("The page was not updated in the background.");
+    }
+    refresh();
+});
+document.querySelector(".skip").addEventListener("click", (event) => {
+    event.preventDefault();
+    document.getElementById("main").focus();
+});
 addEventListener("keydown", (event) => {
     if (event.key === "/" && !event.target.matches("input, textarea, select")) {
         event.preventDefault();

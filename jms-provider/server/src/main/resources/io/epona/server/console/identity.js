@@ -1,6 +1,7 @@
 // The header's broker name and signed-in user, and the choice of the time zone in which all times are shown.
 import { me } from "./access.js";
-import { action, callApi, h, render, timeZone } from "./page.js";
+import { callApi } from "./api.js";
+import { action, h, render, timeZone } from "./page.js";
 
 /** Returns the browser's name for a Java time zone, or null if it does not know the zone. */
 function known(zone) {

@@ -1,5 +1,4 @@
 // Building blocks shared by all pages. Data from the broker is always inserted as text, never as HTML.
-import { parseJson } from "./exact.js";
 
 /** The zone of all times shown: the user's choice, or the browser's own. */
 export const timeZone = chosenZone() ?? new Intl.DateTimeFormat().resolvedOptions().timeZone;
@@ -30,30 +29,14 @@ export function h(name, properties, ...content) {
 /** A table with so many columns gets a smaller font, so that it fits the screen of a laptop. */
 const DENSE_COLUMNS = 8;
 
-const missingShards = new Set();
-
-/** Returns the shards that responses have left out since the last call. */
-export function takeMissingShards() {
-    const shards = [...missingShards].sort((a, b) => a - b);
-    missingShards.clear();
-    return shards;
+/** Completes what a user has typed as a destination: a name without a prefix is that of a queue. */
+export function destinationOf(text) {
+    const name = text.trim();
+    return name === "" || /^(queue|topic):\/\//.test(name) ? name : `queue://${name}`;
 }
 
-/** Calls the HTTP API. An array repeats its parameter. A failure throws an Error with the server's message and status. */
-export async function callApi(path, parameters = {}, method = "GET", body = undefined) {
-    const pairs = Object.entries(parameters).flatMap(([name, values]) => [values].flat().map((value) => [name, value]));
-    const query = new URLSearchParams(pairs.filter(([, value]) => value !== ""));
-    if (query.get("queue")?.startsWith("queue://")) {
-        // This is part of the queue's name, and the API removes one such prefix.
-        query.set("queue", `queue://${query.get("queue")}`);
-    }
-    const response = await fetch(`api/${path}?${query}`, { method, body });
-    response.headers.get("Epona-Missing-Shards")?.split(",").forEach((shard) => missingShards.add(shard));
-    const result = parseJson(await response.text());
-    if (!response.ok) {
-        throw Object.assign(new Error(result.error), { status: response.status });
-    }
-    return result;
+export function messageCount(value) {
+    return `${count(value)} ${value === 1 ? "message" : "messages"}`;
 }
 
 export function count(value) {
@@ -101,14 +84,65 @@ export function time(ms, isExact = false) {
     return `${part.year}-${part.month}-${part.day} ${part.hour}:${part.minute}:${part.second}${fraction} ${part.timeZoneName}`;
 }
 
-/** Replaces the children of an element, and preserves the keyboard focus. */
+/** The content that waits for the user to release the pointer or to deselect text, by its element. */
+const postponed = new Map();
+let postponedSinceMs = 0;
+let isPressed = false;
+
+/** Replaces the children of an element. That takes neither the keyboard focus, nor a click or selected text, from the user. */
 export function render(root, ...content) {
+    const selection = getSelection();
+    if (isPressed || !selection.isCollapsed && selection.containsNode(root, true)) {
+        postponedSinceMs = postponed.size === 0 ? Date.now() : postponedSinceMs;
+        postponed.set(root, content);
+        document.getElementById("held").textContent = selection.isCollapsed ? ""
+            : `Selected text has not been updated since ${time(postponedSinceMs)}.`;
+        return;
+    }
+    postponed.delete(root);
     const focusable = "a, button, input, summary";
     const at = [...root.querySelectorAll(focusable)].indexOf(document.activeElement);
-    root.replaceChildren(...content.filter((part) => part !== null));
-    if (at >= 0) {
+    const nodes = content.filter((part) => part !== null).map((part) => part instanceof Node ? part : new Text(part));
+    // A child that stays is not detached, so it keeps its scroll position.
+    [...root.childNodes].filter((node) => !nodes.includes(node)).forEach((node) => node.remove());
+    nodes.forEach((node, index) => root.childNodes[index] === node || root.insertBefore(node, root.childNodes[index] ?? null));
+    if (at >= 0 && !root.contains(document.activeElement)) {
         root.querySelectorAll(focusable)[at]?.focus({ preventScroll: true });
     }
+}
+
+function renderPostponed() {
+    [...postponed].forEach(([root, content]) => render(root, ...content));
+    if (postponed.size === 0) {
+        document.getElementById("held").textContent = "";
+    }
+}
+
+// A menu may swallow the release, which the next movement then reveals. The timer lets the click go first.
+for (const type of ["pointerdown", "pointermove", "pointerup", "pointercancel"]) {
+    addEventListener(type, (event) => {
+        const wasPressed = isPressed;
+        isPressed = event.buttons === 1 && type !== "pointercancel";
+        if (wasPressed && !isPressed) {
+            setTimeout(renderPostponed);
+        }
+    });
+}
+document.addEventListener("selectionchange", renderPostponed);
+// A button does not end a selection by itself, and its result must be shown.
+addEventListener("click", (event) => event.target.closest("button") && !getSelection().isCollapsed && getSelection().removeAllRanges(), true);
+
+/** Says on the page, and in any dialog over it, why the figures are not current. An empty text says that they are. */
+export function showOutdated(text) {
+    document.body.classList.toggle("outdated", text !== "");
+    // A screen reader would announce each assignment.
+    [...document.querySelectorAll(".outage")].filter((each) => each.textContent !== text).forEach((each) => each.textContent = text);
+}
+
+function showDialog(dialog) {
+    dialog.prepend(h("p", { class: "outage", role: "alert" }, document.getElementById("outage").textContent));
+    document.body.append(dialog);
+    dialog.showModal();
 }
 
 /** Puts a row of buttons beside a heading, or below it if there is no room. */
@@ -196,9 +230,10 @@ export function formDialog(text, verb, content, submit) {
             problem.textContent = "";
             try {
                 result = await submit();
-                dialog.close();
+                // The user may have left the page meanwhile, which has closed the dialog.
+                dialog.open ? dialog.close() : showStatus(result);
             } catch (error) {
-                problem.textContent = error instanceof TypeError ? "The broker does not respond, so the outcome is unknown." : error.message;
+                dialog.open ? problem.textContent = error.message : showError(error);
             }
             button.disabled = cancel.disabled = false;
         };
@@ -207,8 +242,7 @@ export function formDialog(text, verb, content, submit) {
             resolve(result);
         } }, h("form", { onsubmit }, h("p", {}, text), h("fieldset", { disabled: !submit }, content),
             h("footer", {}, problem, h("div", { class: "bar" }, submit && button, cancel))));
-        document.body.append(dialog);
-        dialog.showModal();
+        showDialog(dialog);
     });
 }
 
@@ -227,7 +261,7 @@ export function confirmDialog(text, verb, input, choices) {
         const dialog = h("dialog", { "aria-label": verb, onclose: () => {
             const isYes = dialog.returnValue === "yes";
             dialog.remove();
-            resolve(!isYes ? null : choice ? [field.value, choice.value] : field?.value ?? true);
+            resolve(!isYes ? null : choice ? [field.value.trim(), choice.value] : field?.value.trim() ?? true);
         } }, h("form", { method: "dialog" },
             h("p", {}, text),
             choice,
@@ -235,8 +269,7 @@ export function confirmDialog(text, verb, input, choices) {
             h("div", { class: "bar" },
                 h("button", { value: "yes", class: "main" }, verb),
                 h("button", { value: "no", formnovalidate: true }, "Cancel"))));
-        document.body.append(dialog);
-        dialog.showModal();
+        showDialog(dialog);
     });
 }
 
@@ -253,7 +286,14 @@ export function showStatus(text, isBad = false) {
     state.className = isBad ? "bad" : "";
 }
 
-/** Creates a button that runs an asynchronous action and shows its result. */
+/** Shows an error, unless it only means that the user has left the page. */
+export function showError(error) {
+    if (error.name !== "AbortError") {
+        showStatus(error.message, true);
+    }
+}
+
+/** Creates a button that runs an asynchronous action. If that returns a result or fails, the page shows it and reloads. */
 export function action(label, work, style) {
     const button = h("button", { type: "button", class: style, onclick: async () => {
         // The attribute `disabled` belongs to the action, which sets it at the last page of a list, for example.
@@ -261,6 +301,7 @@ export function action(label, work, style) {
             return;
         }
         button.setAttribute("aria-disabled", true);
+        showStatus("");
         try {
             const done = await work();
             if (done) {
@@ -268,7 +309,9 @@ export function action(label, work, style) {
                 dispatchEvent(new Event("refresh"));
             }
         } catch (error) {
-            showStatus(error.message, true);
+            showError(error);
+            // An action may fail after it has done a part of its work.
+            dispatchEvent(new Event("refresh"));
         }
         button.removeAttribute("aria-disabled");
     } }, label);

@@ -1,19 +1,26 @@
 // The routes of a queue or topic, which are among its settings.
-import { action, callApi, confirmDialog, field, formDialog, h, heading, table } from "./page.js";
+import { callApi } from "./api.js";
+import { action, confirmDialog, destinationOf, field, formDialog, h, heading, table } from "./page.js";
 
 const PREFIX = "route.";
 
 export const isRoute = (setting) => setting.key.startsWith(PREFIX);
 
+/** Completes each of the comma-separated targets, inside its quotes if it has any. */
+function targetsOf(text) {
+    const targets = (text.match(/(?:"[^"]*"|[^,])+/g) ?? []).map((each) => each.trim());
+    return targets.map((each) => each.startsWith("\"") ? `"${destinationOf(each.slice(1))}` : destinationOf(each)).join(", ");
+}
+
 function addButton(destination) {
     return action("Add route…", () => {
         const name = h("input", { type: "text", name: "route", required: true });
         const kind = h("select", { name: "action" }, h("option", {}, "copy"), h("option", {}, "divert"));
-        const targets = h("input", { type: "text", name: "targets", required: true, placeholder: "queue://audit, topic://events" });
+        const targets = h("input", { type: "text", name: "targets", required: true, placeholder: "audit, topic://events" });
         const selector = h("input", { type: "text", name: "selector" });
         const save = async () => {
             const where = selector.value.trim() && ` where ${selector.value.trim()}`;
-            const set = `${PREFIX}${name.value.trim()}=${kind.value} ${targets.value.trim()}${where}`;
+            const set = `${PREFIX}${name.value.trim()}=${kind.value} ${targetsOf(targets.value)}${where}`;
             await callApi("destinations/settings", { destination, set }, "POST");
             return `route ${name.value.trim()} saved`;
         };

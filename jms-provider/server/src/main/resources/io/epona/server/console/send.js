@@ -1,10 +1,11 @@
 // The dialog that sends a test message.
-import { action, callApi, field, formDialog, h } from "./page.js";
+import { callApi } from "./api.js";
+import { action, field, formDialog, h } from "./page.js";
 
 const MAX_BODY = 65536;
 
-/** The button that sends one message to a destination, and then calls `onSent`. */
-export function sendButton(destination, onSent) {
+/** The button that sends one message to a destination. */
+export function sendButton(destination) {
     const body = h("textarea", { rows: 5, spellcheck: "false" });
     const properties = h("textarea", { rows: 3, spellcheck: "false", placeholder: "region=eu\namount:long=42" });
     const text = (placeholder) => h("input", { type: "text", placeholder });
@@ -15,21 +16,15 @@ export function sendButton(destination, onSent) {
         if (new Blob([body.value]).size > MAX_BODY) {
             throw new Error("The body is larger than 64 KiB. Use epona send for this message.");
         }
-        const parameters = { destination, property: properties.value.split("\n").filter((line) => line.trim() !== "") };
+        const lines = properties.value.split("\n").map((line) => line.trim().replace(/\s*=\s*/, "="));
+        const parameters = { destination, property: lines };
         Object.entries(headers).forEach(([name, input]) => parameters[name] = input.value.trim());
         return `${(await callApi("messages/send", parameters, "POST", body.value)).sent} sent`;
     };
     // The fields keep their values, so that the message can be sent again.
-    return action("Send…", async () => {
-        const done = await formDialog(`Send a persistent text message to ${destination}.`, "Send", [
-            field("Body", body),
-            field("Properties", properties, "One per line: name=value, or name:type=value with boolean, int, long, double and so on."),
-            h("div", { class: "fields" }, Object.entries(headers).map(([name, input]) => field(labels[name], input))),
-        ], send);
-        if (done) {
-            // A user who may send but not browse must still learn that the message was sent.
-            await onSent()?.catch(() => null);
-        }
-        return done;
-    });
+    return action("Send…", () => formDialog(`Send a persistent text message to ${destination}.`, "Send", [
+        field("Body", body),
+        field("Properties", properties, "One per line: name=value, or name:type=value with boolean, int, long, double and so on."),
+        h("div", { class: "fields" }, Object.entries(headers).map(([name, input]) => field(labels[name], input))),
+    ], send));
 }

@@ -1,6 +1,7 @@
 // The form for the settings of a queue or topic.
 import { permissionsOn } from "./access.js";
-import { action, callApi, field, formDialog, h } from "./page.js";
+import { callApi } from "./api.js";
+import { action, field, formDialog, h } from "./page.js";
 import { isRoute } from "./routes.js";
 
 /** The settings for which an empty value differs from an inherited one. */
@@ -23,12 +24,14 @@ function editor(setting) {
         ? h("input", { type: "checkbox", checked: own === "", onchange: () => input.disabled = empty.checked }) : null;
     input.disabled = empty?.checked ?? false;
     const initial = input.value;
+    // The settings that name a queue have no prefix.
+    const typed = () => setting.key.endsWith("Queue") ? input.value.trim().replace(/^queue:\/\//, "") : input.value.trim();
     return {
         root: h("div", {}, field(setting.key, input, setting.description.replace(/; empty: .*/, "")),
             empty && h("label", { class: "check" }, empty, ` ${EMPTY_MEANS[setting.key]}`)),
         key: setting.key,
         own,
-        read: () => empty?.checked ? "" : input.value === initial && !empty ? own : input.value.trim() || null,
+        read: () => empty?.checked ? "" : input.value === initial && !empty ? own : typed() || null,
     };
 }
 

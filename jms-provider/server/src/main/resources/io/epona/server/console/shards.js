@@ -1,6 +1,7 @@
 // The page of the shards, and the banner for results that leave some of them out.
 import { me } from "./access.js";
-import { callApi, count, findingList, h, render, table, takeMissingShards } from "./page.js";
+import { callApi, takeMissingShards } from "./api.js";
+import { count, findingList, h, render, table } from "./page.js";
 
 let isSharded = null;
 

@@ -1,6 +1,7 @@
 // Site replication as this site sees it. A site that is not the primary can show only this page, and that of its cluster.
 import { me } from "./access.js";
-import { age, bytes, callApi, count, findingList, h, render, tile } from "./page.js";
+import { callApi } from "./api.js";
+import { age, bytes, count, findingList, h, render, tile } from "./page.js";
 
 const passiveRoles = {
     none: "This site has no role yet. It serves no clients.",

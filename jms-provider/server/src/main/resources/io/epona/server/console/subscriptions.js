@@ -1,8 +1,10 @@
 // The list of durable subscriptions, and the page of one of them.
-import { action, age, bytes, callApi, confirmDialog, count, h, heading, link, render, subscriptionLink, table, tile } from "./page.js";
+import { action, age, bytes, confirmDialog, count, h, heading, link, messageCount, render, subscriptionLink, table, tile } from "./page.js";
 import { grant, needs, permissionsOn } from "./access.js";
-import { messageList } from "./queue.js";
-import { seek } from "./time.js";
+import { callApi } from "./api.js";
+import { filterField, pager } from "./lists.js";
+import { messageList, purgeButton } from "./messages.js";
+import { backlogOf, seek } from "./time.js";
 
 const PAGE = 50;
 
@@ -22,69 +24,54 @@ const columns = [
 
 /** All durable subscriptions, the largest backlog first, so that an abandoned one rises to the top. */
 export function subscriptions() {
-    const search = h("input", { type: "search", "aria-label": "Search", placeholder: "filter by name or topic ( / )", id: "search" });
     const list = h("div");
-    const from = h("span", { class: "faint" });
-    let offset = 0;
-    const refresh = async () => {
-        const page = await callApi("subscriptions", { search: search.value, sort: "-messages", offset, limit: PAGE });
-        render(list, table(columns, page.rows));
-        from.textContent = `${count(Math.min(page.total, offset + 1))} to ${count(offset + page.rows.length)} of ${count(page.total)}`;
-        previous.disabled = offset === 0;
-        next.disabled = offset + page.rows.length >= page.total;
-    };
-    const step = (by) => async () => {
-        offset = Math.max(0, offset + by);
-        await refresh();
-    };
-    const previous = action("Previous", step(-PAGE));
-    const next = action("Next", step(PAGE));
-    search.addEventListener("input", () => {
-        offset = 0;
-        dispatchEvent(new Event("refresh"));
-    });
-    const root = h("div", {}, h("h1", {}, "Durable subscriptions"), h("div", { class: "bar" }, search, previous, next, from), list);
-    return { root, refresh };
+    const pages = pager(PAGE,
+        (range) => callApi("subscriptions", { search: search.value.trim().replace(/^topic:\/\//, ""), sort: "-messages", ...range }),
+        (rows) => render(list, table(columns, rows)));
+    const search = filterField("filter by name or topic ( / )", pages);
+    const root = h("div", {}, h("h1", {}, "Durable subscriptions"), h("div", { class: "bar" }, search, pages.controls), list);
+    return { root, refresh: pages.load };
 }
 
 /** @param subject the client ID and the name, as a JSON array */
 export function subscriptionPage(subject) {
-    const [clientId, subscription] = JSON.parse(subject);
-    const key = { clientId, subscription };
+    const parts = JSON.parse(subject);
+    if (!Array.isArray(parts) || typeof parts[0] !== "string" || typeof parts[1] !== "string" || parts[1] === "") {
+        throw new URIError("the subscription has no name");
+    }
+    const key = { clientId: parts[0], subscription: parts[1] };
     const title = subscriptionLink(key).textContent;
-    const messages = messageList({ browse: "subscriptions/messages", purge: "subscriptions/purge", key });
-    const purge = action("Purge…", async () => {
-        const selector = await messages.showSelection();
-        const selection = selector ? `the messages of ${title} matching ${selector}` : `all messages of ${title}`;
-        if (!await confirmDialog(`Remove ${selection}? This cannot be undone.`, "Remove")) {
-            return null;
-        }
-        const done = await callApi("subscriptions/purge", { ...key, selector }, "POST");
-        await messages.load();
-        return `${count(done.purged)} removed, ${count(done.leftInFlight)} left in flight`;
-    }, "danger");
+    const source = { name: title, key, browse: "subscriptions/messages", count: "subscriptions/count", purge: "subscriptions/purge",
+        permission: "receive" };
+    const messages = messageList(source);
+    let row = null;
+    let may = null;
     const deletion = action("Delete…", async () => {
-        if (!await confirmDialog(`Delete the subscription ${title} and all its messages? Its consumers must be closed.`, "Delete")) {
+        const text = `Delete the subscription ${title} with its ${messageCount(await backlogOf(key))}? Its consumers must be closed.`;
+        if (!await confirmDialog(`${text} This cannot be undone.`, "Delete")) {
             return null;
         }
-        const done = await callApi("subscriptions/delete", { ...key, force: true }, "POST");
-        location.hash = "#/subscriptions";
-        return `${title} deleted, ${count(done.droppedMessages)} messages discarded`;
+        // A user who only receives from the topic does it as an application would, and may not list subscriptions.
+        const done = await (may.administer ? callApi("subscriptions/delete", { ...key, force: true }, "POST")
+            : callApi("subscriptions/unsubscribe", key, "POST"));
+        location.hash = may.administer ? "#/subscriptions" : link(may.destination).hash;
+        return `${title} deleted, ${messageCount(done.droppedMessages)} discarded`;
     }, "danger");
     const state = h("div");
-    const list = needs("receive", h("section", {}, h("h2", {}, "Messages"), messages.root));
-    const buttons = needs("administer", h("div", { class: "bar" }, seek(key), purge, deletion));
+    const list = h("section", { hidden: true }, h("h2", {}, "Messages"), messages.root);
+    const buttons = h("div", { class: "bar" }, seek(key), needs("administer", purgeButton(source, messages, () => row.catchingUp)),
+        needs("unsubscribe", deletion));
     const root = h("div", {}, heading(h("h1", {}, title), buttons), state, list);
-    return { root, refresh: async () => {
-        const [row] = (await callApi("subscriptions", key)).rows;
+    return { root, refresh: async (isChanged) => {
+        [row] = (await callApi("subscriptions", key)).rows;
         buttons.hidden = list.hidden = !row;
         if (!row) {
             render(state, h("p", {}, "This subscription does not exist."));
             return;
         }
-        const may = await permissionsOn(`topic://${row.topic}`);
-        grant(root, may);
-        messages.permit(may.receive);
+        may = await permissionsOn(`topic://${row.topic}`);
+        grant(root, { ...may, unsubscribe: may.administer || may.receive });
+        messages.refresh(isChanged, may, row.delayed);
         render(state,
             h("p", {}, "Durable subscription to ", link(`topic://${row.topic}`), ` (${kind(row)})`,
                 row.selector ? [" with the selector ", h("code", {}, row.selector)] : null),

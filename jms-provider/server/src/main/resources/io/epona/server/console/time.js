@@ -1,6 +1,8 @@
 // Message search and trace, delayed messages, schedules, and the start positions of subscriptions.
-import { me, needs, permissionsByDestination } from "./access.js";
-import { action, callApi, bytes, count, h, heading, link, confirmDialog, render, table, time } from "./page.js";
+import { checkBroker, me, needs, permissionsByDestination } from "./access.js";
+import { callApi } from "./api.js";
+import { recall, reloading, remember, remembered } from "./lists.js";
+import { action, bytes, count, destinationOf, field, formDialog, h, heading, link, confirmDialog, messageCount, render, subscriptionLink, table, time } from "./page.js";
 
 const RESULT_LIMIT = 100;
 
@@ -10,7 +12,7 @@ function input(label, placeholder = label) {
 
 /** Creates a row of fields, in which Enter clicks the button. */
 function form(button, ...fields) {
-    fields.forEach((field) => field.addEventListener("keydown", (event) => event.key === "Enter" && button.click()));
+    fields.forEach((each) => each.addEventListener("keydown", (event) => event.key === "Enter" && button.click()));
     return h("div", { class: "bar" }, fields, button);
 }
 
@@ -21,15 +23,17 @@ function criteria(text) {
 
 /** The search page, which also finds consumed messages that the journal retains. */
 export function search() {
-    const which = input("Message", "ID, or selector such as customer = 4711");
-    const destination = input("Destination", "queue://orders, or all");
-    const from = input("Since", "start time, such as -2h");
+    const which = remembered(input("Message", "ID, or selector such as customer = 4711"));
+    const destination = remembered(input("Destination", "destination; empty for all"));
+    const from = remembered(input("Since", "start time, such as -2h"));
     const found = h("div");
     const find = action("Find", async () => {
-        const text = { destination: destination.value.trim(), from: from.value.trim() };
+        remember("hasSearched", true);
+        render(found);
+        const text = { destination: destination.value.trim() === "*" ? "" : destinationOf(destination.value), from: from.value.trim() };
         const page = await callApi("messages/find", { ...criteria(which.value.trim()), ...text, limit: RESULT_LIMIT });
         const shown = page.total > RESULT_LIMIT ? `, showing the first ${RESULT_LIMIT}` : "";
-        render(found, h("p", { class: "faint" }, `${count(page.total)} found${shown}`), table([
+        render(found, h("p", { class: "faint" }, `${count(page.total)} found at ${time(Date.now())}${shown}`), table([
             { title: "Message", name: true, show: (row) => row.messageId && me?.monitor
                 ? h("a", { href: `#/trace/${encodeURIComponent(row.messageId)}` }, row.messageId) : row.messageId || "no ID" },
             { title: "Destination", name: true, show: (row) => link(row.destination) },
@@ -40,7 +44,11 @@ export function search() {
         ], page.rows));
     }, "main");
     const root = h("div", {}, h("h1", {}, "Search"), form(find, which, destination, from), found);
-    return { root, refresh: async () => {} };
+    if (recall("hasSearched", false)) {
+        // The page that is being opened clears the status first.
+        queueMicrotask(() => find.click());
+    }
+    return { root, refresh: checkBroker };
 }
 
 /** The destination of an event in a subscription ends with a space and the subscription's name. */
@@ -54,26 +62,28 @@ function tracedDestination({ destination, subscription }) {
 /** The lifecycle of a message. It is loaded only once, because that may scan the whole journal. */
 export function trace(id) {
     const events = h("div");
-    let isRead = false;
-    return { root: h("div", {}, h("h1", {}, id), events), refresh: async () => {
-        if (!isRead) {
-            const rows = (await callApi("messages/trace", { id })).rows;
-            isRead = true;
-            render(events, table([
-                { title: "Time", show: (row) => time(row.timeMs, true) },
-                { title: "Event", show: (row) => row.event },
-                { title: "Destination", name: true, show: tracedDestination },
-                { title: "Detail", name: true, show: (row) => row.detail },
-            ], rows));
+    const loader = reloading(async () => {
+        const { rows } = await callApi("messages/trace", { id });
+        render(events, table([
+            { title: "Time", show: (row) => time(row.timeMs, true) },
+            { title: "Event", show: (row) => row.event },
+            { title: "Destination", name: true, show: tracedDestination },
+            { title: "Detail", name: true, show: (row) => row.detail },
+        ], rows));
+    }, () => render(events), true);
+    return { root: h("div", {}, h("h1", {}, id), loader.note, events), refresh: async () => {
+        await checkBroker();
+        if (!events.hasChildNodes()) {
+            loader.refresh();
         }
     } };
 }
 
 export function schedules() {
     const fields = { name: input("Name"), cron: input("Cron expression", "cron, such as 0 3 * * *"), zone: input("Time zone", "time zone, such as UTC"),
-        destination: input("Destination", "queue://jobs"), body: input("Message body") };
+        destination: input("Destination", "destination, such as jobs"), body: input("Message body") };
     const create = action("Create", async () => {
-        const entries = Object.entries(fields).map(([name, field]) => [name, field.value.trim()]);
+        const entries = Object.entries(fields).map(([name, { value }]) => [name, name === "destination" ? destinationOf(value) : value.trim()]);
         return `${(await callApi("schedules/create", Object.fromEntries(entries), "POST")).created} created`;
     }, "main");
     const list = h("div");
@@ -92,20 +102,19 @@ export function schedules() {
                     return null;
                 }
                 await callApi("schedules/delete", { name: row.name }, "POST");
-                return "deleted";
+                return `schedule ${row.name} deleted`;
             }, "danger") },
         ], rows));
     } };
 }
 
-/** The delayed messages of a queue, loaded on request. */
+/** The delayed messages of a queue, which are kept current once the user has asked for them. */
 export function delayed(queue) {
     const list = h("div");
     const load = async () => {
         const change = (row, verb, parameters) => async () => {
             const done = await callApi(`messages/${verb}`, { queue, id: row.messageId, ...parameters }, "POST");
-            await load();
-            return `${done.rescheduled ?? done.cancelled} changed`;
+            return verb === "cancel" ? `${done.cancelled} removed` : `${done.rescheduled} rescheduled`;
         };
         render(list, table([
             { title: "Message", name: true, show: (row) => row.messageId || "no ID" },
@@ -120,29 +129,55 @@ export function delayed(queue) {
                     await confirmDialog(`Remove ${row.messageId}? This cannot be undone.`, "Remove") ? change(row, "cancel")() : null, "danger"))) : "" },
         ], (await callApi("messages/delayed", { queue })).rows));
     };
-    return h("section", {}, heading(h("h2", {}, "Delayed messages"), action("List delayed messages", load)), list);
+    const loader = reloading(load, () => render(list));
+    let isListed = false;
+    const button = action("List delayed messages", () => loader.refresh(isListed = true));
+    return { root: h("section", {}, heading(h("h2", {}, "Delayed messages"), button), loader.note, list),
+        refresh: (isChanged) => isListed && loader.refresh(isChanged) };
 }
 
-/** The form that creates a durable subscription before its application connects. */
+/** The form that creates a durable subscription before its application connects, or opens one that is not listed. */
 export function newSubscription(topic) {
     const name = input("Subscription", "name of a new durable subscription");
     const from = input("Start position", "start position: -1h, start, end, a time or a message ID");
+    const open = needs("noStatistics", action("Open subscription…", async () => {
+        const key = { clientId: input("Client ID", "none"), subscription: input("Name", "") };
+        key.subscription.required = true;
+        await formDialog("Enter the durable subscription to open.", "Open", [field("Name", key.subscription), field("Client ID", key.clientId)], () => {
+            location.hash = subscriptionLink({ clientId: key.clientId.value.trim(), subscription: key.subscription.value.trim() }).hash;
+        });
+    }));
     const create = action("Create", async () => {
         const entries = { topic, subscription: name.value.trim(), from: from.value.trim() || "end" };
-        return `${(await callApi("subscriptions/create", entries, "POST")).created} created`;
+        const { created } = await callApi("subscriptions/create", entries, "POST");
+        if (open.checkVisibility()) {
+            location.hash = subscriptionLink({ clientId: "", subscription: created }).hash;
+        }
+        return `${created} created`;
     }, "main");
-    return form(create, name, from);
+    const bar = form(create, name, from);
+    bar.append(open);
+    return bar;
+}
+
+/** Returns how many messages a durable subscription has now. */
+export async function backlogOf({ clientId, subscription }) {
+    return (await callApi("subscriptions", { clientId, subscription })).rows[0]?.messages ?? 0;
 }
 
 /** The button that moves a durable subscription to another position in its topic's history. */
 export function seek(row) {
     return needs("administer", action("Seek…", async () => {
-        const to = await confirmDialog(`Enter the new position of ${row.subscription}. Its consumers must be closed.`,
+        const before = await backlogOf(row);
+        const warning = before === 0 ? "" : ` It has ${messageCount(before)}. A seek forwards removes those before the position,`
+            + " and a seek to end removes them all. This cannot be undone.";
+        const to = await confirmDialog(`Enter the new position of ${row.subscription}. Its consumers must be closed.${warning}`,
             "Seek", "-1h, start, end, a time or a message ID");
         if (!to) {
             return null;
         }
         await callApi("subscriptions/seek", { clientId: row.clientId, subscription: row.subscription, to }, "POST");
-        return `${row.subscription} moved to ${to}`;
+        const after = await backlogOf(row).then((messages) => `: it had ${messageCount(before)}, and has ${count(messages)}`, () => "");
+        return `${row.subscription} moved to ${to}${after}`;
     }));
 }

@@ -1,5 +1,8 @@
 // The users in force, and what each of them may do.
-import { action, callApi, count, h, link, render, table } from "./page.js";
+import { checkBroker } from "./access.js";
+import { remembered } from "./lists.js";
+import { callApi } from "./api.js";
+import { action, count, destinationOf, h, link, render, table, time } from "./page.js";
 
 const PAGE = 20;
 const PERMISSIONS = ["send", "receive", "browse", "create", "administer"];
@@ -32,14 +35,14 @@ function decision(row) {
 
 /** The effective permissions of one user, as the broker decides them. They are loaded on request. */
 export function user(name) {
-    const search = h("input", { type: "search", id: "search", "aria-label": "Destination",
-        placeholder: "filter by name, or any queue://name or topic://name" });
+    const search = remembered(h("input", { type: "search", id: "search", "aria-label": "Destination",
+        placeholder: "filter by name, or any queue or topic://name" }));
     const result = h("div");
     const load = async () => {
         const text = search.value.trim();
         const found = await callApi("destinations", { search: text, limit: PAGE });
         const existing = found.rows.map((row) => row.destination);
-        const names = [...new Set(["broker", ...(/^(queue|topic):\/\/./.test(text) ? [text] : []), ...existing])];
+        const names = [...new Set(["broker", ...(/^((queue|topic):\/\/|broker)?$/.test(text) ? [] : [destinationOf(text)]), ...existing])];
         const rows = [];
         // One request each, because a request line has no room for many long names.
         for (const destination of names) {
@@ -47,6 +50,7 @@ export function user(name) {
         }
         const rules = new Map(rows.flat().filter((row) => row.line > 0).map((row) => [row.line, row.reason]));
         render(result,
+            h("p", { class: "faint" }, `Checked at ${time(Date.now())}.`),
             table([
                 { title: "Destination", name: true, show: ([{ destination }]) => existing.includes(destination) ? link(destination) : destination },
                 ...PERMISSIONS.map((permission) =>
@@ -62,5 +66,5 @@ export function user(name) {
     const check = action("Check", load, "main");
     search.addEventListener("keydown", (event) => event.key === "Enter" && check.click());
     const root = h("div", {}, h("h1", {}, `Permissions of ${name || "anonymous clients"}`), h("div", { class: "bar" }, search, check), result);
-    return { root, refresh: async () => result.hasChildNodes() || await load() };
+    return { root, refresh: () => result.hasChildNodes() ? checkBroker() : load() };
 }

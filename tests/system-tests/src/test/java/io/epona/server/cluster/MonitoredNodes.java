@@ -86,6 +86,18 @@ public final class MonitoredNodes implements AutoCloseable {
         nodes.get(node).close();
     }
 
+    /** Stops the leader with its HTTP port, which leaves the cluster without one. */
+    public void kill(int leader) {
+        httpPorts.get(leader).close();
+        stop(leader);
+        cluster.elect(InMemoryConsensus.NOBODY);
+    }
+
+    /** Elects a node, without asking the others, whose ports may be closed. */
+    public void electAmongSurvivors(int leader) {
+        cluster.elect(leader);
+    }
+
     /** The URI at which clients find the current leader. */
     String uri() {
         return ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(",", "epona://", ""));

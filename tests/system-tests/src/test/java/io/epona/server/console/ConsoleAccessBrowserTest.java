@@ -1,5 +1,7 @@
 package io.epona.server.console;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static io.epona.server.console.ConsoleBrowserTest.click;
 import static io.epona.server.console.ConsoleBrowserTest.look;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -89,10 +91,14 @@ class ConsoleAccessBrowserTest {
 
     /** Opens a page, and expects exactly these buttons, apart from those that sort, and no error. */
     private static void assertOffers(String page, String text, String... buttons) throws Exception {
+        assertOffersNoError(page, text);
+        awaitVisible("main button:not(th *)", buttons);
+    }
+
+    private static void assertOffersNoError(String page, String text) throws Exception {
         browser.value("location.hash = '" + page + "'");
         browser.awaitText(text);
-        awaitVisible("main button:not(th *)", buttons);
-        assertEquals("", browser.value("document.getElementById('state').textContent"), page);
+        awaitVisible("#state.bad, #outage, .note .bad");
     }
 
     @Test
@@ -175,8 +181,66 @@ class ConsoleAccessBrowserTest {
         awaitVisible("nav a", "Destinations");
         assertOffers("#/destinations", "open a destination by its name", "Open…");
         assertOffers(ORDERS, "1 to 1", "Send…", "Show", "Previous", "Next");
-        assertOffers(NEWS, "topic://news", "Create");
-        assertOffers(ARCHIVE, "no messages", "Show", "Previous", "Next");
+        assertOffers(NEWS, "topic://news", "Create", "Open subscription…");
+        assertOffers(ARCHIVE, "no messages", "Delete…", "Show", "Previous", "Next");
+    }
+
+    @Test
+    void shouldLetAnAdministratorWhoMayNotBrowsePurgeByASelector() throws Exception {
+        ConsoleRoutesTest.described(
+                rig.ask("POST", "/api/messages/send?destination=queue://orders&property=kind=old", "ops"));
+        signIn("dora");
+        browser.value("location.hash = '" + ORDERS + "'");
+        browser.awaitText("Listing the messages needs the permission browse on queue://orders.");
+
+        browser.fill("[aria-label=Selector]", "kind = 'old'");
+        browser.click("Purge…");
+        browser.awaitText("Remove 1 message of queue://orders matching kind = 'old'?");
+        browser.click("Remove");
+
+        browser.awaitText("1 removed");
+        browser.awaitText("1\nmessages");
+        look(browser, "administer-only");
+    }
+
+    @Test
+    void shouldLetAReceiverCreateReachAndDeleteASubscription() throws Exception {
+        signIn("alice");
+        browser.value("location.hash = '" + NEWS + "'");
+        browser.awaitText("Open subscription…");
+        browser.fill("[aria-label=Subscription]", "mine");
+        browser.click("Create");
+        browser.awaitText("Durable subscription to");
+        browser.click("topic://news");
+        browser.click("Open subscription…");
+        browser.fill("dialog [aria-label=Name]", "mine");
+        browser.click("Open");
+        browser.awaitText("Durable subscription to");
+
+        browser.click("Delete…");
+        browser.click("Delete");
+
+        browser.awaitText("mine deleted, 0 messages discarded");
+        assertEquals(
+                0,
+                ConsoleRoutesTest.described(rig.ask("GET", "/api/subscriptions?subscription=mine", "ops"))
+                        .get("total"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            alice | clients                   | This page needs the role monitor.
+            alice | subscriptions             | This page needs the role monitor, or the permission administer on a destination.
+            watch | users                     | This page needs the permission administer on broker.
+            dora  | connection/1              | This page needs the role monitor.
+            alice | destination/payroll       | Listing the messages needs the permission browse on queue://payroll.
+            alice | destination/topic://other | Using a subscription needs the permission receive on topic://other.
+            watch | destination/orders        | Listing the messages needs the permission browse on queue://orders.
+            """)
+    void shouldNameTheMissingPermission(String user, String page, String text) throws Exception {
+        signIn(user);
+
+        assertOffersNoError("#/" + page, text);
     }
 
     @Test

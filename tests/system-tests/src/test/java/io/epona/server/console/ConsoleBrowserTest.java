@@ -1,5 +1,6 @@
 package io.epona.server.console;
 
+import io.epona.testing.Full;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -196,6 +197,28 @@ class ConsoleBrowserTest {
     }
 
     @Test
+    @Full
+    void shouldFollowAFailoverOnTheClusterPage(@TempDir Path directory) throws Exception {
+        try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
+            browser.look(WIDE, false);
+            browser.open(nodes.url(1) + "#/cluster");
+            browser.awaitText("All members are healthy");
+
+            nodes.kill(0);
+            browser.awaitText("No leader is known");
+            browser.awaitNoText("All members are healthy");
+            look("failover");
+            nodes.electAmongSurvivors(1);
+
+            browser.awaitText("This is node 1, the leader.");
+            browser.awaitText("Node 0 is unreachable");
+            nodes.kill(1);
+            browser.awaitText("The broker does not respond. The figures on this page are from");
+            look("failover-lost");
+        }
+    }
+
+    @Test
     void shouldNavigateManyQueuesByKeyboard() throws Exception {
         try (HttpBrokerFixture rig = new HttpBrokerFixture(null).start();
                 EponaAdmin admin = EponaAdmin.connect(rig.broker().uri())) {
@@ -293,13 +316,14 @@ class ConsoleBrowserTest {
             assertNotEquals("hacked", browser.value("document.title"));
 
             browser.value(click("Send back…"));
-            browser.awaitText("Send all messages of queue://DLQ.orders back");
+            browser.awaitText("Send 1 message of queue://DLQ.orders back");
             browser.photograph(PICTURES.resolve("question.png"));
             browser.value(click("Cancel"));
             browser.await("!document.querySelector('dialog')");
             assertEquals(1, admin.queue("DLQ.orders").messages());
 
-            browser.value(click("Send back…"));
+            browser.click("Send back…");
+            browser.await("document.querySelector('dialog[open]') !== null");
             browser.press("Enter", "\r");
             browser.awaitText("1 sent back");
             assertEquals(1, admin.queue("orders").messages());

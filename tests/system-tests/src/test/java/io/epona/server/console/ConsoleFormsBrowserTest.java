@@ -49,13 +49,6 @@ class ConsoleFormsBrowserTest {
         }
     }
 
-    /** Replaces the text of a field. */
-    private static void fill(String selector, String text) throws Exception {
-        browser.await("document.querySelector('" + selector + "') !== null");
-        browser.value("{ const field = document.querySelector('" + selector + "'); field.focus(); field.value = ''; }");
-        browser.type(text);
-    }
-
     @Test
     void shouldChartWhatHappenedBeforeThePageWasOpened(@TempDir Path directory) throws Exception {
         try (HttpBrokerFixture rig = new HttpBrokerFixture(null)
@@ -86,12 +79,12 @@ class ConsoleFormsBrowserTest {
             browser.open(rig.url() + ORDERS);
             browser.awaitText("Send…");
             browser.value(click("Send…"));
-            fill("dialog textarea", "{\"id\":9007199254740993,\"2\":[1.10,{}],\"1\":\"<b>a, \\\"b\\\"</b>\"}");
-            fill("dialog textarea[placeholder]", "id:long=many");
+            browser.fill("dialog textarea", "{\"id\":9007199254740993,\"2\":[1.10,{}],\"1\":\"<b>a, \\\"b\\\"</b>\"}");
+            browser.fill("dialog textarea[placeholder]", "id:long=many");
             browser.value(click("Send"));
             browser.awaitText("id:long=many");
             look(browser, "send");
-            fill(
+            browser.fill(
                     "dialog textarea[placeholder]",
                     "id:long=9007199254740993\nratio:double=NaN\nzero:float=-0.0\nnote=<i>a  b</i>");
             browser.value(click("Send"));
@@ -130,7 +123,7 @@ class ConsoleFormsBrowserTest {
             browser.awaitText("bridle");
             browser.awaitText("kind = 'rare'");
 
-            fill("[aria-label=Selector]", "kind = 'old'");
+            browser.fill("[aria-label=Selector]", "kind = 'old'");
             browser.value(click("Purge…"));
             browser.awaitText("matching kind = 'old'?");
             browser.value(click("Remove"));
@@ -149,15 +142,15 @@ class ConsoleFormsBrowserTest {
             browser.open(rig.url() + ORDERS);
             browser.awaitText("Settings…");
             browser.value(click("Settings…"));
-            fill("[name=maxDeliveries]", "");
-            fill("[name=maxMessages]", "many");
+            browser.fill("[name=maxDeliveries]", "");
+            browser.fill("[name=maxMessages]", "many");
             browser.value("document.querySelector('dialog [type=checkbox]').click()");
             browser.value(click("Save"));
             browser.awaitText("EPONA-2010");
             look(browser, "settings");
 
             admin.setQueueProperties("orders", false, Map.of("atLimit", "block"));
-            fill("[name=maxMessages]", "1000");
+            browser.fill("[name=maxMessages]", "1000");
             browser.press("Enter", "\r");
 
             browser.awaitText("maxMessages saved");
@@ -175,9 +168,9 @@ class ConsoleFormsBrowserTest {
             browser.open(rig.url() + ORDERS);
             browser.awaitText("Add route…");
             browser.value(click("Add route…"));
-            fill("[name=route]", "audit");
-            fill("[name=targets]", "queue://audit, topic://events");
-            fill("dialog [name=selector]", "amount > 100");
+            browser.fill("[name=route]", "audit");
+            browser.fill("[name=targets]", "audit, topic://events");
+            browser.fill("dialog [name=selector]", "amount > 100");
             browser.value(click("Save"));
             String route = "copy queue://audit, topic://events where amount > 100";
             browser.awaitText(route);
@@ -209,7 +202,7 @@ class ConsoleFormsBrowserTest {
             browser.value("document.querySelector('td a').click()");
             browser.awaitText("queue://orders\tyes (line 2)\tno (no rule)");
             look(browser, "permissions");
-            fill("#search", "queue://payroll");
+            browser.fill("#search", "queue://payroll");
             browser.press("Enter", "\r");
             browser.awaitText("deny * all queue://payroll");
         }
@@ -245,12 +238,12 @@ class ConsoleFormsBrowserTest {
             browser.open(rig.url());
             browser.awaitText("Only the destinations that you administer are listed");
             browser.value(click("Open…"));
-            fill("dialog input", "queue://orders");
+            browser.fill("dialog input", "queue://orders");
             browser.press("Enter", "\r");
 
             browser.awaitText("Statistics need the role monitor");
             browser.value(click("Send…"));
-            fill("dialog textarea", "saddle");
+            browser.fill("dialog textarea", "saddle");
             browser.value(click("Send"));
             browser.await("document.querySelector('summary') !== null");
             browser.value("document.querySelector('summary').click()");

@@ -236,6 +236,43 @@ class ConsoleRoutesTest {
     }
 
     @Test
+    void shouldCountLimitAndStopBulkOperations() throws Exception {
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null).start()) {
+            ask(rig, "POST", "/api/destinations/create?destination=queue://small");
+            ask(rig, "POST", "/api/destinations/settings?destination=queue://small&set=maxMessages=1&set=atLimit=dropOldest");
+            for (int i = 0; i < 4; i++) {
+                ask(rig, "POST", "/api/messages/send?destination=queue://orders&delayMs=1h");
+            }
+            assertEquals(Map.of("messages", 4, "inFlight", 0), ask(rig, "GET", "/api/messages/count?queue=orders"));
+            assertEquals(400, rig.ask("POST", "/api/messages/purge?queue=orders&limit=0", null).statusCode());
+            assertEquals(1, ask(rig, "POST", "/api/messages/purge?queue=orders&limit=1").get("purged"));
+
+            var stopped = rig.ask("POST", "/api/messages/move?queue=orders&target=small", null);
+
+            assertEquals(503, stopped.statusCode());
+            assertTrue(stopped.body().contains("maxMessages=1 atLimit=dropOldest moved=1 remaining=2"), stopped.body());
+        }
+    }
+
+    @Test
+    void shouldShowAndUnsubscribeAWildcardSubscription() throws Exception {
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null).start()) {
+            String desk = "?subscription=desk&clientId=app";
+            ask(rig, "POST", "/api/subscriptions/create" + desk + "&topic=news.*");
+            ask(rig, "POST", "/api/messages/send?destination=topic://news.eu");
+
+            Map<?, ?> stats = ask(rig, "GET", "/api/destinations/stats?destination=topic://news.eu");
+
+            assertEquals(1, stats.get("wildcardMessages"));
+            assertEquals(1, ((List<?>) stats.get("subscriptions")).size());
+            assertEquals(1, ((Map<?, ?>) stats.get("destination")).get("messages"));
+            assertEquals(1, ask(rig, "GET", "/api/subscriptions/count" + desk).get("messages"));
+            assertEquals(1, ask(rig, "POST", "/api/subscriptions/unsubscribe" + desk).get("droppedMessages"));
+            assertEquals(404, rig.ask("POST", "/api/subscriptions/unsubscribe" + desk, null).statusCode());
+        }
+    }
+
+    @Test
     void shouldReturnDeadLettersToTheirOrigin() throws Exception {
         try (HttpBrokerFixture rig = new HttpBrokerFixture(null).start();
                 EponaAdmin admin = EponaAdmin.connect(rig.broker().uri());

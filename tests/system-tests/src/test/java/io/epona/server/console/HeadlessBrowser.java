@@ -169,6 +169,42 @@ final class HeadlessBrowser implements AutoCloseable {
         await("document.body?.innerText.includes(" + JsonWriter.quoted(text) + ")");
     }
 
+    /** Waits until the page no longer shows a text. */
+    void awaitNoText(String text) throws IOException, InterruptedException {
+        await("!document.body.innerText.includes(" + JsonWriter.quoted(text) + ")");
+    }
+
+    /** Waits for a visible button or link with this label, in the open dialog if there is one, and clicks it. */
+    void click(String label) throws IOException, InterruptedException {
+        await("{ const found = [...(document.querySelector('dialog[open]') ?? document).querySelectorAll('button, a')]"
+                + ".find((each) => each.checkVisibility() && !each.ariaDisabled && each.textContent === "
+                + JsonWriter.quoted(label) + "); found?.click(); found !== undefined }");
+    }
+
+    /** Waits for a visible field, and replaces its text. */
+    void fill(String selector, String text) throws IOException, InterruptedException {
+        String field = "document.querySelector(" + JsonWriter.quoted(selector) + ")";
+        await(field + "?.checkVisibility()");
+        value(field + ".focus(), " + field + ".value = ''");
+        type(text);
+    }
+
+    /** Presses or releases the left mouse button over the middle of an element, which an expression finds. */
+    void mouse(String element, boolean isDown) throws IOException, InterruptedException {
+        List<?> at = (List<?>) value("{ const box = " + element + ".getBoundingClientRect();"
+                + " [Math.round(box.x + box.width / 2), Math.round(box.y + box.height / 2)] }");
+        String type = isDown ? "mousePressed" : "mouseReleased";
+        ask(
+                "Input.dispatchMouseEvent",
+                Map.of("type", type, "x", at.get(0), "y", at.get(1), "button", "left", "clickCount", 1));
+    }
+
+    /** Waits until the page has completed a refresh that began after this call. */
+    void awaitRefresh() throws IOException, InterruptedException {
+        value("performance.clearResourceTimings()");
+        await("performance.getEntriesByName(new URL('api/me?', location).href).length >= 2");
+    }
+
     /** Presses a key, given its name and the text it produces (empty for none). */
     void press(String key, String text) throws IOException, InterruptedException {
         int code = key.equals("Tab") ? '\t' : key.equals("Enter") ? '\r' : 0;

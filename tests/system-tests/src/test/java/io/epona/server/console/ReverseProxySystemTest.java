@@ -130,4 +130,27 @@ class ReverseProxySystemTest {
             browser.awaitText("queue://orders created");
         }
     }
+
+    @Test
+    @Full
+    @SuppressWarnings("try")
+    void shouldSayThatTheBrokerIsDownWhileTheProxyResponds(@TempDir Path profile) throws Exception {
+        Optional<Path> chromium = HeadlessBrowser.program();
+        assumeTrue(chromium.isPresent(), "no Chromium on the PATH");
+        String url = "http://" + HOST + ":" + port + "/epona/";
+        try (HttpBrokerFixture broker = HttpBrokerFixture.of(secured()).start();
+                ChildProcess _ = startProxy(broker);
+                HeadlessBrowser browser = HeadlessBrowser.start(chromium.get(), profile)) {
+            browser.signIn(url, "ops", HttpBrokerFixture.PASSWORD);
+            browser.open(url + "#/clients");
+            browser.awaitText("Reload users and permissions");
+
+            broker.close();
+
+            browser.awaitText("The broker does not respond. A proxy reports status 502. The figures on this page are from");
+            browser.click("Reload users and permissions");
+            browser.awaitText("A proxy reports status 502. The outcome of the action is unknown.");
+            ConsoleBrowserTest.look(browser, "proxy-down");
+        }
+    }
 }
