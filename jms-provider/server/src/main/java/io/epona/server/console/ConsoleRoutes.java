@@ -137,7 +137,8 @@ public final class ConsoleRoutes {
                 new HttpRoute(GET, "/api/subscriptions", api::list, HttpRouteCategory.DESTINATIONS),
                 new HttpRoute(
                         GET, "/api/subscriptions/messages", messages::listOfSubscription, HttpRouteCategory.BROWSE),
-                HttpRoute.post("/api/subscriptions/purge", api::purge, "subscription", "clientId", "selector", "id", "limit"),
+                HttpRoute.post(
+                        "/api/subscriptions/purge", api::purge, "subscription", "clientId", "selector", "id", "limit"),
                 new HttpRoute(GET, "/api/subscriptions/count", api::count, HttpRouteCategory.BROWSE),
                 HttpRoute.post("/api/subscriptions/unsubscribe", api::unsubscribe, "subscription", "clientId"),
                 HttpRoute.post("/api/subscriptions/delete", api::delete, "subscription", "clientId", "force"));

@@ -1,19 +1,17 @@
 package io.epona.server.console;
 
-import java.util.stream.Collectors;
-import java.util.Set;
-import io.epona.server.shell.DeletionResult;
-import io.epona.server.destination.DestinationFigures;
-import io.epona.protocol.row.Row;
-import io.epona.protocol.report.DestinationRow;
 import io.epona.jms.admin.DestinationInfo;
 import io.epona.jms.admin.Paused;
+import io.epona.protocol.report.DestinationRow;
+import io.epona.protocol.row.Row;
 import io.epona.server.console.DestinationRateTracker.RatedDestination;
 import io.epona.server.destination.AdminDestination;
+import io.epona.server.destination.DestinationFigures;
 import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpHandlerRequest;
 import io.epona.server.http.HttpHandlerResponse;
 import io.epona.server.http.HttpUserBrokerConnection;
+import io.epona.server.shell.DeletionResult;
 import io.epona.server.shell.DestinationUriParser;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
@@ -24,7 +22,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.stream.Collectors;
 
 /** The API handlers for queues and topics. */
 final class DestinationApi {
@@ -58,7 +58,8 @@ final class DestinationApi {
     /** Unlike a row of the list, the counts are never cached, and those of a topic include wildcard subscriptions. */
     HttpHandlerResponse stats(HttpHandlerRequest request) throws HttpException, JMSException {
         AdminDestination destination = destination(request);
-        DestinationFigures figures = DestinationFigures.read(request.connection().admin(), destination);
+        DestinationFigures figures =
+                DestinationFigures.read(request.connection().admin(), destination);
         if (figures == null) {
             throw new HttpException(HttpException.NOT_FOUND, "no such destination: destination=" + destination.uri());
         }
@@ -78,8 +79,8 @@ final class DestinationApi {
         for (RatedDestination each : rated(request)) {
             if (each.inRate() != null && parts.contains(each.destination())) {
                 if (each.destination().equals(destination.uri())) {
-inRate = each.inRate();
-}
+                    inRate = each.inRate();
+                }
                 outRate = each.outRate() + (outRate == null ? 0 : outRate);
             }
         }

@@ -1,6 +1,5 @@
 package io.epona.server.console;
 
-import jakarta.jms.Connection;
 import io.epona.jms.admin.DurableSubscriptionInfo;
 import io.epona.jms.admin.DurableSubscriptions;
 import io.epona.jms.admin.EponaAdmin;
@@ -11,6 +10,7 @@ import io.epona.server.http.HttpHandlerRequest;
 import io.epona.server.http.HttpHandlerResponse;
 import io.epona.server.shell.BrokerReports;
 import io.epona.server.shell.DeletionResult;
+import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import java.util.Comparator;
 import java.util.List;
@@ -84,14 +84,16 @@ final class SubscriptionApi {
     HttpHandlerResponse count(HttpHandlerRequest request) throws HttpException, JMSException {
         String name = request.require("subscription");
         DurableSubscriptions subscriptions = request.connection().admin().durableSubscriptions();
-        return MessageApi.counted(subscriptions.count(request.text("clientId", ""), name, request.text("selector", "")));
+        return MessageApi.counted(
+                subscriptions.count(request.text("clientId", ""), name, request.text("selector", "")));
     }
 
     /** Deletes a subscription as an application does, for which the permission to receive from its topic is enough. */
     HttpHandlerResponse unsubscribe(HttpHandlerRequest request) throws HttpException, JMSException {
         String name = request.require("subscription");
         String clientId = request.text("clientId", "");
-        DurableSubscriptionInfo found = request.connection().admin().durableSubscriptions().find(clientId, name);
+        DurableSubscriptionInfo found =
+                request.connection().admin().durableSubscriptions().find(clientId, name);
         if (found == null) {
             throw new HttpException(HttpException.NOT_FOUND, "no such subscription: subscription=" + name);
         }

@@ -20,8 +20,7 @@ import java.util.stream.Stream;
  * @param own the destination's row of the report, which does not
  * @param patterns the rows of the patterns that match a topic, which have its wildcard subscriptions
  */
-public record DestinationFigures(
-        DestinationInfo info, DestinationRow own, List<DestinationRow> patterns) {
+public record DestinationFigures(DestinationInfo info, DestinationRow own, List<DestinationRow> patterns) {
     /** A durable subscription that gets the topic's messages. */
     public record Subscription(
             String clientId, String subscription, long messages, long inFlight, long bytes, long consumers)

@@ -1,16 +1,10 @@
 package io.epona.server.destination;
 
-import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.TimeUnit;
-import io.epona.jms.admin.DestinationInfo;
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.jms.admin.SubscriptionInfo;
 import io.epona.protocol.report.DestinationRow;
-import io.epona.protocol.report.ReportType;
 import io.epona.protocol.row.Inline;
 import io.epona.protocol.row.Row;
 import io.epona.server.shell.AdminCommandOptions;
-import io.epona.server.shell.BrokerReports;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.PartialResults;
@@ -23,8 +17,9 @@ import java.math.BigDecimal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -50,7 +45,8 @@ final class DestinationsStatsCommand implements Callable<Integer> {
             @Inline DestinationSummaryRow summary,
             @Inline Flow flow,
             @Inline Map<String, Object> limits,
-            @Inline DuplicateWindow window) implements Row {}
+            @Inline DuplicateWindow window)
+            implements Row {}
 
     private record DuplicateWindow(long duplicateIds, long duplicateWindow, long effectiveDuplicateWindow)
             implements Row {}

@@ -1,9 +1,9 @@
 package io.epona.server.message;
 
-import io.epona.protocol.Protocol;
-import io.epona.jms.message.EponaMessage;
 import static io.epona.protocol.row.Column.Omit.IF_NULL;
 
+import io.epona.jms.message.EponaMessage;
+import io.epona.protocol.Protocol;
 import io.epona.protocol.row.Column;
 import io.epona.protocol.row.Inline;
 import io.epona.protocol.row.Row;
