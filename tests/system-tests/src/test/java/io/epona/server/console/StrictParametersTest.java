@@ -71,7 +71,7 @@ class StrictParametersTest {
 
             assertEquals(400, post(rig, PURGE, "selector=JMSPriority%3C2"));
             assertEquals(400, post(rig, PURGE, "{\"selector\":\"JMSPriority<2\"}"));
-            assertRejected(rig, "POST", PURGE + "&limit=1", "unknown parameter");
+            assertRejected(rig, "POST", PURGE + "&count=1", "unknown parameter");
             assertRejected(rig, "POST", PURGE + "&id=ID:1&selector=TRUE", "not both");
             assertRejected(rig, "POST", "/api/destinations/delete?destination=queue://orders&force=1", "true or false");
             assertEquals(1, admin.queue("orders").messages());
