@@ -53,9 +53,11 @@ import org.slf4j.LoggerFactory;
  * Raft consensus by Aeron Cluster. Gives a {@link ClusterNode} its threads, its port and the system's clocks.
  */
 public final class AeronAgreement implements Agreement {
-    /** The JVM flags that a cluster node needs. */
+    /** The JVM flags of a cluster node. It also runs without the last one, but then sends its datagrams singly. */
     public static final List<String> JVM_FLAGS = List.of(
-            "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED", "--add-opens=java.base/java.util.zip=ALL-UNNAMED");
+            "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED",
+            "--add-opens=java.base/java.util.zip=ALL-UNNAMED",
+            "--enable-native-access=ALL-UNNAMED");
 
     private static final Logger LOGGER = LoggerFactory.getLogger(AeronAgreement.class);
 

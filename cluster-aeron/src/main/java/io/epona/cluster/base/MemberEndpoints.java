@@ -60,6 +60,10 @@ public record MemberEndpoints(String host, int port) {
         return endpoint(CONSENSUS);
     }
 
+    public int consensusPort() {
+        return port + CONSENSUS;
+    }
+
     /** The port on which a follower receives the live log. */
     public int logPort() {
         return port + LOG;
@@ -67,7 +71,7 @@ public record MemberEndpoints(String host, int port) {
 
     /** All ports but that for consensus. A failover or a catch-up may need any of them. */
     public IntStream failoverPorts() {
-        return IntStream.range(port, port + PORTS).filter(each -> each != port + CONSENSUS);
+        return IntStream.range(port, port + PORTS).filter(each -> each != consensusPort());
     }
 
     public String archive() {

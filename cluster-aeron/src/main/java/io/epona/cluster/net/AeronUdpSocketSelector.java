@@ -30,11 +30,11 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
-import java.nio.channels.UnsupportedAddressTypeException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -43,12 +43,15 @@ import java.util.function.ToIntFunction;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Registers the UDP sockets of Aeron's driver in one selector, so that its thread can block instead of polling, and
  * passes their datagrams through {@link ClusterDatagramCipher}. Confined to that thread, except for {@link #wake}.
  */
 public final class AeronUdpSocketSelector implements PortManager, AutoCloseable {
+    private static final Logger LOGGER = LoggerFactory.getLogger(AeronUdpSocketSelector.class);
     private static final int MAX_RETRANSMIT_LENGTH = 128 * 1024;
     private static final long MAX_QUIET_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -58,10 +61,12 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
     private final ToIntFunction<String> memberAt;
     private final MemberDnsCache dnsCache;
     private final NanoClock clock;
-    private final int logPort;
+    private final MemberEndpoints own;
     private final IdleUdpPorts idlePorts;
     private final FailoverPortProber failoverPorts;
     private final UdpSendErrors sendErrors;
+    private final boolean hasOffload;
+    private final UdpBatchSender batches;
     private final Set<Integer> takenPorts = new HashSet<>();
 
     /** The open sending sockets by the {@code HOST:PORT} to which they send. */
@@ -101,10 +106,14 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
         this.memberAt = memberAt;
         this.dnsCache = dnsCache;
         this.clock = clock;
-        logPort = own.logPort();
+        this.own = own;
         idlePorts = new IdleUdpPorts(bindAddress, own.port());
         failoverPorts = new FailoverPortProber(this, clock);
         sendErrors = new UdpSendErrors(clock);
+        Optional<String> obstacle = UdpOffload.obstacle();
+        obstacle.ifPresent(cause -> LOGGER.info("datagrams are sent singly, and not in batches: cause={}", cause));
+        hasOffload = obstacle.isEmpty();
+        batches = new UdpBatchSender(sendErrors, hasOffload);
     }
 
     /** Makes a driver use these sockets. */
@@ -119,6 +128,11 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
                 .receiveChannelEndpointSupplier(Inbound::new)
                 .senderPortManager(this)
                 .receiverPortManager(this);
+    }
+
+    /** The caller of the driver tells it where the duty cycles end. */
+    public UdpBatchSender batches() {
+        return batches;
     }
 
     /** Notes which sockets are readable, and waits for one unless the timeout is 0. */
@@ -209,6 +223,17 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
         }
     }
 
+    /** Not on the consensus port, whose messages are few, and whose probes have no boundary that could be found. */
+    private void joinDatagrams(UdpChannelTransport transport) {
+        try {
+            if (hasOffload && transport.udpChannel().remoteData().getPort() != own.consensusPort()) {
+                UdpOffload.UDP_GRO.set(transport.receiveDatagramChannel(), 1);
+            }
+        } catch (IOException _) {
+            // Linux before 5.0 lacks the option, and delivers the same datagrams singly.
+        }
+    }
+
     @Override
     public InetSocketAddress getManagedPort(UdpChannel channel, InetSocketAddress wanted) throws BindException {
         idlePorts.onTaken(wanted.getPort());
@@ -289,6 +314,7 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
         @Override
         public void close() {
             outbound.remove(endpoint, this);
+            batches.flush();
             super.close();
         }
 
@@ -361,14 +387,7 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
         /** Returns 0 only if the socket's buffer is full. Aeron then offers the datagram again, and nothing else. */
         final int transmit(ByteBuffer datagram, InetSocketAddress to) {
             int length = datagram.remaining();
-            try {
-                return to.isUnresolved() ? length : sendDatagramChannel.send(datagram, to);
-            } catch (IOException e) {
-                sendErrors.add(to.getAddress(), e.getMessage());
-            } catch (UnsupportedAddressTypeException _) {
-                sendErrors.add(to.getAddress(), "this node's sockets are of another IP version");
-            }
-            return length;
+            return batches.send(sendDatagramChannel, datagram, to) ? length : 0;
         }
     }
 
@@ -460,10 +479,14 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
     private final class Inbound extends ReceiveChannelEndpoint {
         private final Readiness readiness = new Readiness();
 
-        /** Of the datagram that is being dispatched. */
-        private int plainLength;
+        private final UnsafeBuffer piece = new UnsafeBuffer();
+        private final DataHeaderFlyweight data = new DataHeaderFlyweight();
+        private final SetupFlyweight setup = new SetupFlyweight();
+        private final RttMeasurementFlyweight roundTrip = new RttMeasurementFlyweight();
 
-        private boolean isProbe;
+        /** What {@link #isValidFrame} has overwritten. */
+        private int firstType;
+
         private int logPortIndex = -1;
 
         Inbound(UdpChannel channel, DataPacketDispatcher dispatcher, AtomicCounter status, MediaDriver.Context driver) {
@@ -474,14 +497,16 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
         public void openDatagramChannel(AtomicCounter status) {
             super.openDatagramChannel(status);
             register(this, readiness);
+            joinDatagrams(this);
         }
 
         /** A follower's log arrives through these. Their class is final, so {@link #receive} does not see them. */
         @Override
         public int addDestination(ReceiveDestinationTransport transport) {
             register(transport, readiness);
+            joinDatagrams(transport);
             int index = super.addDestination(transport);
-            if (transport.udpChannel().remoteData().getPort() == logPort) {
+            if (transport.udpChannel().remoteData().getPort() == own.logPort()) {
                 logPortIndex = index;
                 hasLiveLog = false;
             } else if (index == logPortIndex) {
@@ -494,48 +519,63 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
         public InetSocketAddress receive(ByteBuffer buffer) {
             InetSocketAddress from = readiness.isReadable ? super.receive(buffer) : null;
             readiness.isReadable = from != null;
-            return from != null && UdpReachabilityProbe.echo(receiveDatagramChannel(), buffer, from) ? null : from;
+            return from;
         }
 
-        /** Sees every datagram first, also those of destinations. */
+        /**
+         * Sees the result of every read first, also those of destinations. Aeron names the source and the destination
+         * only for a type of frame that it knows, so this passes each off as one for {@link #onRttMeasurement}.
+         */
         @Override
         public boolean isValidFrame(UnsafeBuffer buffer, int length) {
-            isProbe = hasDestinationControl() && UdpReachabilityProbe.isProbe(buffer.byteBuffer());
-            if (isProbe) {
-                // Aeron names the source and the destination only for a type of frame that it knows.
-                FrameDescriptor.frameType(buffer, 0, HeaderFlyweight.HDR_TYPE_RTTM);
-                return true;
-            }
-            plainLength = open(buffer, length);
-            return super.isValidFrame(buffer, plainLength);
+            firstType = FrameDescriptor.frameType(buffer, 0);
+            FrameDescriptor.frameType(buffer, 0, HeaderFlyweight.HDR_TYPE_RTTM);
+            return true;
         }
 
         @Override
         public void onRttMeasurement(
                 RttMeasurementFlyweight header, UnsafeBuffer buffer, int length, InetSocketAddress from, int index) {
-            if (isProbe) {
-                UdpReachabilityProbe.sendEcho(destination(index).receiveDatagramChannel(), from);
-            } else {
-                super.onRttMeasurement(header, buffer, length, from, index);
+            FrameDescriptor.frameType(buffer, 0, firstType);
+            if (UdpReachabilityProbe.isProbe(buffer.byteBuffer())) {
+                UdpChannelTransport transport = hasDestinationControl() ? destination(index) : this;
+                UdpReachabilityProbe.sendEcho(transport.receiveDatagramChannel(), from);
+                return;
+            }
+            int offset = 0;
+            while (offset < length) {
+                piece.wrap(buffer, offset, buffer.capacity() - offset);
+                int pieceLength = JoinedDatagrams.firstLength(piece, length - offset);
+                int plainLength = open(piece, pieceLength);
+                if (super.isValidFrame(piece, plainLength)) {
+                    dispatch(plainLength, from, index);
+                }
+                offset += pieceLength;
             }
         }
 
-        /**
-         * The consensus module insists on a UDP ingress, but only this node may propose, and it does so through IPC.
-         */
-        @Override
-        public void onSetupMessage(
-                SetupFlyweight header, UnsafeBuffer buffer, int length, InetSocketAddress from, int index) {
-            if (header.streamId() != AeronCluster.Configuration.INGRESS_STREAM_ID_DEFAULT) {
-                super.onSetupMessage(header, buffer, plainLength, from, index);
+        private void dispatch(int length, InetSocketAddress from, int index) {
+            switch (FrameDescriptor.frameType(piece, 0)) {
+                case HeaderFlyweight.HDR_TYPE_DATA, HeaderFlyweight.HDR_TYPE_PAD -> {
+                    hasLiveLog |= index == logPortIndex;
+                    data.wrap(piece);
+                    onDataPacket(data, piece, length, from, index);
+                }
+                case HeaderFlyweight.HDR_TYPE_SETUP -> {
+                    setup.wrap(piece);
+                    // The consensus module insists on a UDP ingress, but only this node may propose, through IPC.
+                    if (setup.streamId() != AeronCluster.Configuration.INGRESS_STREAM_ID_DEFAULT) {
+                        onSetupMessage(setup, piece, length, from, index);
+                    }
+                }
+                case HeaderFlyweight.HDR_TYPE_RTTM -> {
+                    roundTrip.wrap(piece);
+                    super.onRttMeasurement(roundTrip, piece, length, from, index);
+                }
+                default -> {
+                    // Aeron ignores other types as well.
+                }
             }
-        }
-
-        @Override
-        public int onDataPacket(
-                DataHeaderFlyweight header, UnsafeBuffer buffer, int length, InetSocketAddress from, int index) {
-            hasLiveLog |= index == logPortIndex;
-            return super.onDataPacket(header, buffer, plainLength, from, index);
         }
 
         @Override

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.crypto.Cipher;
+import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
@@ -142,10 +143,28 @@ public final class ClusterDatagramCipher {
         }
     }
 
+    static boolean isSealed(DirectBuffer datagram, int length) {
+        return length >= OVERHEAD && datagram.getByte(MARKER_OFFSET) == MARKER;
+    }
+
+    /**
+     * The length of the first of several encrypted datagrams from one socket. Their headers begin with the same eight
+     * bytes, which ciphertext repeats only by a chance of 2^-64; the datagram would then count as lost. Aeron's data
+     * and setup frames are multiples of eight bytes long.
+     */
+    static int firstLength(DirectBuffer joined, int length) {
+        long start = joined.getLong(0);
+        for (int offset = OVERHEAD; offset + OVERHEAD <= length; offset += Long.BYTES) {
+            if (joined.getLong(offset) == start) {
+                return offset;
+            }
+        }
+        return length;
+    }
+
     /** Decrypts in place, and returns the length of the plaintext or {@link #REJECTED}. */
     public int open(MutableDirectBuffer datagram, int length) {
-        boolean isSealed = length >= HEADER_LENGTH + TAG_LENGTH && datagram.getByte(MARKER_OFFSET) == MARKER;
-        int plainLength = isSealed ? decrypt(datagram, length) : isRequired ? REJECTED : length;
+        int plainLength = isSealed(datagram, length) ? decrypt(datagram, length) : isRequired ? REJECTED : length;
         if (plainLength == REJECTED) {
             droppedCount.incrementAndGet();
         }

@@ -1,6 +1,7 @@
 package io.epona.cluster.raft;
 
 import io.epona.cluster.net.AeronUdpSocketSelector;
+import io.epona.cluster.net.UdpBatchSender;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
@@ -101,11 +102,18 @@ final class AeronAgentLoop implements IdleStrategy {
     /** Returns 0 once the driver has nothing left to do. */
     private int network() {
         long startNs = clock.nanoTime();
-        int work = driver.work();
-        while (work > 0 && clock.nanoTime() - startNs < MAX_DRIVER_NS) {
-            work = driver.work();
+        UdpBatchSender batches = sockets.batches();
+        batches.begin();
+        try {
+            int work;
+            do {
+                work = driver.work();
+                batches.endCycle();
+            } while (work > 0 && clock.nanoTime() - startNs < MAX_DRIVER_NS);
+            return work;
+        } finally {
+            batches.flush();
         }
-        return work;
     }
 
     private int commit() {

@@ -5,6 +5,7 @@ import io.epona.cluster.LoopbackMembers;
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.cluster.simulation.SimulatedNetwork.Offload;
 import io.epona.consensus.Correction;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,6 +66,7 @@ final class RaftSimulation {
             cluster.preferLeaders(seed % 4 == 3 ? Set.of(1) : Set.of());
             // None, one, two or three of the nodes have small socket buffers.
             IntStream.range(0, Math.floorMod(seed, 5) - 1).forEach(cluster.network()::limitBuffers);
+            cluster.network().setOffload(0, Offload.values()[Math.floorMod(seed, Offload.values().length)]);
             RaftFaults faults = new RaftFaults(cluster, random, coverage);
             cluster.startAll();
             if (random.nextInt(4) > 0) {

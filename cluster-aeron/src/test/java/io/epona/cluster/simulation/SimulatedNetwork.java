@@ -41,12 +41,15 @@ public final class SimulatedNetwork {
     private final List<LinkFault> faults = new ArrayList<>();
     private final Map<Integer, Integer> bufferLengths = new HashMap<>();
     private final Set<Integer> reportingDrops = new HashSet<>();
+    private final Map<Integer, Offload> offloads = new HashMap<>();
     private final Set<Integer> strangers = new HashSet<>();
 
     /** Null unless {@link #changeIpVersion} was called. */
     private MemberEndpoints otherIpVersion;
 
     private int overflowCount;
+    private int batchCount;
+    private int joinCount;
     private final List<LinkFault> firewalls = new ArrayList<>();
     private long flightCount;
     private int bindCount;
@@ -54,6 +57,14 @@ public final class SimulatedNetwork {
     record Datagram(InetSocketAddress source, InetSocketAddress target, byte[] content) {}
 
     private record Flight(Datagram datagram, long arrivalNs, long number) {}
+
+    /** How a host's kernel handles batches of datagrams. */
+    public enum Offload {
+        SUPPORTED,
+        /** It has the socket options, but fails each batch. */
+        REFUSED,
+        ABSENT
+    }
 
     /** What a faulty link does to a datagram. */
     public enum Effect {
@@ -89,6 +100,33 @@ public final class SimulatedNetwork {
     /** Gives a host the socket buffers of Ubuntu's default, before its process starts. */
     public void limitBuffers(int node) {
         bufferLengths.put(node, 212_992);
+    }
+
+    /** Call it before the host's process starts. */
+    public void setOffload(int node, Offload offload) {
+        offloads.put(node, offload);
+    }
+
+    Offload offload(int node) {
+        return offloads.getOrDefault(node, Offload.SUPPORTED);
+    }
+
+    void onBatchSent() {
+        batchCount++;
+    }
+
+    void onJoined() {
+        joinCount++;
+    }
+
+    /** The number of calls that have sent several datagrams. */
+    public int batchCount() {
+        return batchCount;
+    }
+
+    /** The number of datagrams that were read together with an earlier one. */
+    public int joinCount() {
+        return joinCount;
     }
 
     int bufferLength(int node) {
@@ -139,7 +177,12 @@ public final class SimulatedNetwork {
         }
     }
 
-    void send(int sourceNode, InetSocketAddress source, InetSocketAddress to, byte[] content)
+    /** When a datagram or a batch that is sent now arrives. */
+    long drawArrivalNs() {
+        return clock.getAsLong() + MIN_LATENCY_NS + random.nextInt(jitterNs);
+    }
+
+    void send(int sourceNode, InetSocketAddress source, InetSocketAddress to, byte[] content, long arrivalNs)
             throws NoRouteToHostException {
         requireRoute(sourceNode, to.getPort());
         SimulatedSocket target = sockets.get(to);
@@ -161,7 +204,7 @@ public final class SimulatedNetwork {
                 return;
             }
         }
-        launch(datagram);
+        launch(datagram, arrivalNs);
     }
 
     private int channelOf(int port) {
@@ -173,8 +216,8 @@ public final class SimulatedNetwork {
         return ALL_CHANNELS;
     }
 
-    private void launch(Datagram datagram) {
-        flights.add(new Flight(datagram, clock.getAsLong() + MIN_LATENCY_NS + random.nextInt(jitterNs), flightCount++));
+    private void launch(Datagram datagram, long arrivalNs) {
+        flights.add(new Flight(datagram, arrivalNs, flightCount++));
     }
 
     /** Delivers what is due. */
@@ -246,7 +289,7 @@ public final class SimulatedNetwork {
         faults.clear();
         strangers.clear();
         faults.addAll(firewalls);
-        held.forEach(this::launch);
+        held.forEach(datagram -> launch(datagram, drawArrivalNs()));
         held.clear();
     }
 }

@@ -1,5 +1,7 @@
 package io.epona.cluster.simulation;
 
+import io.epona.cluster.net.UdpOffload;
+import io.epona.cluster.simulation.SimulatedNetwork.Offload;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -17,10 +19,15 @@ import java.util.Set;
 
 /** A non-blocking UDP socket on a {@link SimulatedNetwork}. Has only the calls that Aeron and Epona use. */
 final class SimulatedSocket extends DatagramChannel {
+    private static final int MAX_PAYLOAD = 65_507;
+    private static final int MAX_SEGMENTS = 64;
+
     final SimulatedHost host;
 
     private final Queue<SimulatedNetwork.Datagram> received = new ArrayDeque<>();
     private int receivedLength;
+    private int segmentLength;
+    private boolean isJoining;
     private InetSocketAddress local;
     private InetSocketAddress remote;
 
@@ -47,20 +54,48 @@ final class SimulatedSocket extends DatagramChannel {
         if (datagram == null) {
             return null;
         }
-        receivedLength -= datagram.content().length;
-        buffer.put(datagram.content(), 0, Math.min(buffer.remaining(), datagram.content().length));
+        int length = datagram.content().length;
+        int total = read(datagram, buffer);
+        // As in Linux, the datagrams have one source and one length, except that the last may be shorter.
+        while (isJoining
+                && total % length == 0
+                && total / length < MAX_SEGMENTS
+                && !received.isEmpty()
+                && received.peek().source().equals(datagram.source())
+                && received.peek().content().length <= Math.min(length, MAX_PAYLOAD - total)) {
+            total += read(received.remove(), buffer);
+            host.network.onJoined();
+        }
         return datagram.source();
     }
 
+    private int read(SimulatedNetwork.Datagram datagram, ByteBuffer buffer) {
+        receivedLength -= datagram.content().length;
+        buffer.put(datagram.content(), 0, Math.min(buffer.remaining(), datagram.content().length));
+        return datagram.content().length;
+    }
+
+    /** The datagrams of a batch arrive together, but each meets the link's faults on its own. */
     @Override
     public int send(ByteBuffer buffer, SocketAddress target) throws IOException {
         host.network.requireIpVersion(((InetSocketAddress) target).getPort());
-        byte[] content = new byte[buffer.remaining()];
-        buffer.get(content);
-        if (!host.isDead()) {
-            host.network.send(host.node, local, (InetSocketAddress) target, content);
+        int total = buffer.remaining();
+        int length = segmentLength == 0 ? total : segmentLength;
+        assert total <= MAX_PAYLOAD && total <= MAX_SEGMENTS * length : "batch is too long: " + total;
+        if (total > length) {
+            if (host.network.offload(host.node) == Offload.REFUSED) {
+                throw new IOException("Input/output error");
+            }
+            host.network.onBatchSent();
         }
-        return content.length;
+        long arrivalNs = host.network.drawArrivalNs();
+        for (int offset = 0; offset < total && !host.isDead(); offset += length) {
+            byte[] content = new byte[Math.min(length, total - offset)];
+            buffer.get(buffer.position() + offset, content);
+            host.network.send(host.node, local, (InetSocketAddress) target, content, arrivalNs);
+        }
+        buffer.position(buffer.limit());
+        return total;
     }
 
     @Override
@@ -111,6 +146,11 @@ final class SimulatedSocket extends DatagramChannel {
 
     @Override
     public <T> DatagramChannel setOption(SocketOption<T> name, T value) {
+        if (name == UdpOffload.UDP_SEGMENT) {
+            segmentLength = (Integer) value;
+        } else if (name == UdpOffload.UDP_GRO) {
+            isJoining = value.equals(1);
+        }
         return this;
     }
 
@@ -122,7 +162,7 @@ final class SimulatedSocket extends DatagramChannel {
 
     @Override
     public Set<SocketOption<?>> supportedOptions() {
-        return Set.of();
+        return host.network.offload(host.node) == Offload.ABSENT ? Set.of() : Set.of(UdpOffload.values());
     }
 
     @Override

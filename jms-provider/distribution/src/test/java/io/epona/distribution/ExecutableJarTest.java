@@ -51,7 +51,8 @@ class ExecutableJarTest {
                 AeronAgreement.JVM_FLAGS,
                 List.of(
                         "--add-exports=" + manifest.getValue("Add-Exports") + "=ALL-UNNAMED",
-                        "--add-opens=" + manifest.getValue("Add-Opens") + "=ALL-UNNAMED"));
+                        "--add-opens=" + manifest.getValue("Add-Opens") + "=ALL-UNNAMED",
+                        "--enable-native-access=" + manifest.getValue("Enable-Native-Access")));
         assertEquals(
                 List.of(),
                 Stream.of(manifest.getValue("Class-Path").split(" "))

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /** Three node processes with small logs, or a single broker in their place. Used by one thread at a time. */
@@ -47,12 +48,16 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** @param size 1 for a broker without replication */
     public ProcessCluster(Path directory, boolean isIsolated, int size) throws IOException {
+        this(directory, isIsolated, size, number -> isIsolated ? "127.0.0.1" + number : "127.0.0.1");
+    }
+
+    /** @param hosts of the members, by their numbers */
+    ProcessCluster(Path directory, boolean isIsolated, int size, IntFunction<String> hosts) throws IOException {
         this.directory = directory;
         this.isIsolated = isIsolated;
         memory = Files.createTempDirectory(Files.isWritable(SHARED_MEMORY) ? SHARED_MEMORY : directory, "epona");
         for (int number = 0; number < size; number++) {
-            ClusterNodeProcess node = new ClusterNodeProcess(
-                    number, isIsolated ? "127.0.0.1" + number : "127.0.0.1", directory, size > 1);
+            ClusterNodeProcess node = new ClusterNodeProcess(number, hosts.apply(number), directory, size > 1);
             Files.createDirectories(node.disk);
             node.install(java(node, QuickJvm.options()));
             nodes.add(node);
@@ -90,6 +95,8 @@ public final class ProcessCluster implements AutoCloseable {
         List<String> settings = new ArrayList<>(List.of(
                 "cluster.heartbeatTimeoutMs=" + heartbeatTimeoutMs,
                 "cluster.logLength=67108864",
+                // As between machines, so that datagrams travel in batches.
+                "cluster.mtu=1408",
                 "journal.segmentLength=1048576",
                 "limits.transaction=2000",
                 "transactions.timeoutMs=86400000",
