@@ -4,10 +4,10 @@ import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemoryLayout;
+import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.net.SocketOption;
 import java.nio.channels.DatagramChannel;
@@ -23,6 +23,7 @@ public enum UdpOffload implements SocketOption<Integer> {
     UDP_GRO(104);
 
     private static final int SOL_UDP = 17;
+    private static final String JDK_CHANNEL = "sun.nio.ch.DatagramChannelImpl";
 
     private final int number;
 
@@ -30,13 +31,17 @@ public enum UdpOffload implements SocketOption<Integer> {
     private static final class Libc {
         private static final MethodHandle SET_OPTION = link("setsockopt", JAVA_INT);
         private static final MethodHandle GET_OPTION = link("getsockopt", ADDRESS);
+        private static final long DESCRIPTOR_OFFSET =
+                UnsafeApi.objectFieldOffset(Class.forName(Object.class.getModule(), JDK_CHANNEL), "fdVal");
 
         @SuppressWarnings("restricted")
         private static MethodHandle link(String name, MemoryLayout length) {
             Linker linker = Linker.nativeLinker();
             return linker.downcallHandle(
                     linker.defaultLookup().findOrThrow(name),
-                    FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, length));
+                    FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, length),
+                    // The calls do not block, so they may take their values from the heap.
+                    Linker.Option.critical(true));
         }
     }
 
@@ -56,6 +61,8 @@ public enum UdpOffload implements SocketOption<Integer> {
                 return Optional.empty();
             } else if (!System.getProperty("os.name").equals("Linux")) {
                 return Optional.of("only Linux supports batches");
+            } else if (!socket.getClass().getName().equals(JDK_CHANNEL)) {
+                return Optional.of("the sockets are not the JDK's own");
             } else if (!UdpOffload.class.getModule().isNativeAccessEnabled()) {
                 return Optional.of("the JVM lacks --enable-native-access=ALL-UNNAMED");
             }
@@ -78,12 +85,12 @@ public enum UdpOffload implements SocketOption<Integer> {
 
     private void call(DatagramChannel socket, int value, boolean isRead) throws IOException {
         int result;
-        try (Arena arena = Arena.ofConfined()) {
-            int descriptor = UnsafeApi.getInt(socket, UnsafeApi.objectFieldOffset(socket.getClass(), "fdVal"));
-            var option = arena.allocateFrom(JAVA_INT, value);
+        try {
+            int descriptor = UnsafeApi.getInt(socket, Libc.DESCRIPTOR_OFFSET);
+            MemorySegment option = MemorySegment.ofArray(new int[] {value});
             result = isRead
                     ? (int) Libc.GET_OPTION.invokeExact(
-                            descriptor, SOL_UDP, number, option, arena.allocateFrom(JAVA_INT, Integer.BYTES))
+                            descriptor, SOL_UDP, number, option, MemorySegment.ofArray(new int[] {Integer.BYTES}))
                     : (int) Libc.SET_OPTION.invokeExact(descriptor, SOL_UDP, number, option, Integer.BYTES);
         } catch (Throwable e) {
             throw new IOException("the JVM cannot reach the socket option " + this + ": " + e, e);
