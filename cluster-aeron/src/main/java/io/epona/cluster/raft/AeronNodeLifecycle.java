@@ -247,8 +247,8 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         identify();
         MediaDriver.Context driver =
                 sockets.install(new MediaDriver.Context()).nameResolver(clusterSocketFactory.dnsCache());
-        receiver = new RaftCommitReceiver(
-                events, settings.membership(), onCommitted.andThen(proposals::onCommitted), cause -> fault = cause);
+        receiver =
+                new RaftCommitReceiver(events, settings.membership(), proposals, onCommitted, cause -> fault = cause);
         agents.launch(driver, receiver, module, status.log().lastTerm() < 0);
         client = agents.connect();
         archive = new RaftLogArchive(settings, agents, client, logThreads.files(), status.log());

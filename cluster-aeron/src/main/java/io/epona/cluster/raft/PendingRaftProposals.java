@@ -84,6 +84,12 @@ final class PendingRaftProposals {
         }
     }
 
+    /** The content of a batch if it is the next that this node expects to be committed; otherwise null. */
+    byte[] contentOf(BatchId batchId) {
+        Proposal next = offered.isEmpty() ? waiting.peekFirst() : offered.peekFirst();
+        return next != null && next.batchId.equals(batchId) ? next.batch : null;
+    }
+
     /** A batch is committed, and with it all earlier ones. */
     void onCommitted(BatchId batchId) {
         removeUpTo(batchId, offered);

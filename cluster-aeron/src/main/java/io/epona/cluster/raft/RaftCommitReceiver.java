@@ -32,6 +32,7 @@ final class RaftCommitReceiver implements ClusteredService {
     private static final int FRAGMENTS = 10;
 
     private final RaftCommittedEventQueue events;
+    private final PendingRaftProposals proposals;
     private final Consumer<BatchId> onCommitted;
     private final Consumer<Throwable> onFault;
     private final ReplicationBatchAssembler assembler = new ReplicationBatchAssembler();
@@ -44,8 +45,10 @@ final class RaftCommitReceiver implements ClusteredService {
     RaftCommitReceiver(
             RaftCommittedEventQueue events,
             MembershipStore membership,
+            PendingRaftProposals proposals,
             Consumer<BatchId> onCommitted,
             Consumer<Throwable> onFault) {
+        this.proposals = proposals;
         this.onCommitted = onCommitted;
         this.events = events;
         this.membership = membership;
@@ -113,8 +116,10 @@ final class RaftCommitReceiver implements ClusteredService {
                     fragment.isLast(),
                     buffer,
                     fragment.contentOffset(),
-                    fragment.contentLength())) {
+                    fragment.contentLength(),
+                    proposals.contentOf(fragment.batchId()))) {
                 onCommitted.accept(fragment.batchId());
+                proposals.onCommitted(fragment.batchId());
                 events.add(new RaftCommittedEventQueue.Batch(fragment.batchId(), assembler.take(), header.position()));
             }
         });

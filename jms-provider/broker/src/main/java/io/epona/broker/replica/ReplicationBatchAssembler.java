@@ -24,6 +24,11 @@ public final class ReplicationBatchAssembler {
     private int nextPart;
     private final List<byte[]> fragments = new ArrayList<>();
 
+    /** Holds the content of the accepted fragments in place of {@link #fragments}; null if there is none. */
+    private byte[] proposal;
+
+    private int acceptedLength;
+
     /** Starts before the first batch. */
     public ReplicationBatchAssembler() {}
 
@@ -39,6 +44,7 @@ public final class ReplicationBatchAssembler {
     public void onTerm(long newTerm) {
         term = newTerm;
         nextPart = 0;
+        proposal = null;
         fragments.clear();
     }
 
@@ -50,16 +56,34 @@ public final class ReplicationBatchAssembler {
      * @return whether the next batch is complete, and can be {@linkplain #take taken}
      */
     public boolean accept(BatchId batchId, int part, boolean isLast, DirectBuffer buffer, int offset, int length) {
+        return accept(batchId, part, isLast, buffer, offset, length, null);
+    }
+
+    /**
+     * Handles a committed fragment, and copies nothing of a batch that this node has proposed.
+     *
+     * @param proposed the whole batch, which nobody changes any more; null if this node does not have it
+     */
+    public boolean accept(
+            BatchId batchId, int part, boolean isLast, DirectBuffer buffer, int offset, int length, byte[] proposed) {
         long next = last.term() == term ? last.sequence() + 1 : 1;
         if (batchId.term() != term || batchId.sequence() != next || part != nextPart) {
             return false;
         }
         if (part == 0) {
             fragments.clear();
+            proposal = proposed;
+            acceptedLength = 0;
         }
-        byte[] fragment = new byte[length];
-        buffer.getBytes(offset, fragment);
-        fragments.add(fragment);
+        acceptedLength += length;
+        if (proposal == null) {
+            byte[] fragment = new byte[length];
+            buffer.getBytes(offset, fragment);
+            fragments.add(fragment);
+        } else if (isLast && acceptedLength != proposal.length) {
+            throw new IllegalStateException("committed batch differs from the proposed one: batch=" + batchId
+                    + " length=" + acceptedLength + " proposedLength=" + proposal.length);
+        }
         nextPart = isLast ? 0 : part + 1;
         if (isLast) {
             last = batchId;
@@ -69,7 +93,8 @@ public final class ReplicationBatchAssembler {
 
     /** Returns the batch that has just been completed. Once for each. */
     public Fragments take() {
-        Fragments complete = new Fragments(List.copyOf(fragments));
+        Fragments complete = new Fragments(proposal == null ? List.copyOf(fragments) : List.of(proposal));
+        proposal = null;
         fragments.clear();
         return complete;
     }
@@ -116,7 +141,8 @@ public final class ReplicationBatchAssembler {
 
     /** Serializes the state for a snapshot. */
     public byte[] save() {
-        byte[] bytes = new Fragments(nextPart == 0 ? List.of() : fragments).joinAt(STATE_LENGTH);
+        List<byte[]> accepted = proposal == null ? fragments : List.of(Arrays.copyOf(proposal, acceptedLength));
+        byte[] bytes = new Fragments(nextPart == 0 ? List.of() : accepted).joinAt(STATE_LENGTH);
         NioBuffer state = new NioBuffer();
         state.wrap(bytes);
         state.putLong(0, term, ORDER);
@@ -133,6 +159,7 @@ public final class ReplicationBatchAssembler {
         term = state.getLong(0, ORDER);
         last = new BatchId(state.getLong(Long.BYTES, ORDER), state.getLong(2 * Long.BYTES, ORDER));
         nextPart = (int) state.getLong(3 * Long.BYTES, ORDER);
+        proposal = null;
         fragments.clear();
         fragments.add(Arrays.copyOfRange(bytes, STATE_LENGTH, bytes.length));
     }

@@ -1,6 +1,10 @@
 package io.epona.broker.replica;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.buffer.NioBuffer;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +24,44 @@ class ReplicationBatchAssemblerTest {
             byte[] batch = assembler.take().join().byteArray();
             batches.add(new String(batch, StandardCharsets.US_ASCII));
         }
+    }
+
+    private boolean acceptOwn(int part, boolean isLast, byte[] proposed) {
+        NioBuffer buffer = new NioBuffer();
+        buffer.wrap(proposed);
+        return assembler.accept(new BatchId(1, 1), part, isLast, buffer, part, 1, proposed);
+    }
+
+    @Test
+    void shouldReturnAProposedBatchWithoutCopyingIt() {
+        byte[] proposed = {'a', 'b'};
+        assembler.onTerm(1);
+        acceptOwn(0, false, proposed);
+
+        assertTrue(acceptOwn(1, true, proposed));
+
+        assertSame(proposed, assembler.take().join().byteArray());
+        accept(1, 2, 0, true, "c");
+        assertEquals(List.of("c"), batches);
+    }
+
+    @Test
+    void shouldSaveTheSameStateWithinAProposedBatchAsAFollower() {
+        assembler.onTerm(1);
+        accept(1, 1, 0, false, "a");
+        byte[] ofFollower = assembler.save();
+        assembler.onTerm(1);
+
+        acceptOwn(0, false, new byte[] {'a', 'b'});
+
+        assertArrayEquals(ofFollower, assembler.save());
+    }
+
+    @Test
+    void shouldFailIfAProposedBatchIsCommittedWithAnotherLength() {
+        assembler.onTerm(1);
+
+        assertThrows(IllegalStateException.class, () -> acceptOwn(0, true, new byte[] {'a', 'b'}));
     }
 
     @Test
