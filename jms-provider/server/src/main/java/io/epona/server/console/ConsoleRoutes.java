@@ -71,7 +71,6 @@ public final class ConsoleRoutes {
     private static List<HttpRoute> brokerRoutes() {
         BrokerApi broker = new BrokerApi();
         ClusterApi cluster = new ClusterApi();
-        DestinationApi destinations = new DestinationApi();
         MessageApi messages = new MessageApi();
         SchedulingApi time = new SchedulingApi();
         MessageSearchApi search = new MessageSearchApi();
@@ -91,14 +90,8 @@ public final class ConsoleRoutes {
         routes.add(HttpRoute.post("/api/connections/close", broker::close, "connection"));
         routes.add(new HttpRoute(GET, "/api/consumers", reportByDestination(ReportType.CONSUMERS)));
         routes.add(new HttpRoute(GET, "/api/quotas", report(ReportType.QUOTAS)));
-        routes.add(new HttpRoute(GET, "/api/destinations", destinations::list, HttpRouteCategory.DESTINATIONS));
-        routes.add(new HttpRoute(GET, "/api/destinations/stats", destinations::stats, HttpRouteCategory.DESTINATIONS));
+        routes.addAll(destinationRoutes());
         routes.addAll(subscriptionRoutes(messages));
-        routes.add(HttpRoute.post("/api/destinations/create", destinations::create, "destination"));
-        routes.add(HttpRoute.post("/api/destinations/delete", destinations::delete, "destination", "force"));
-        routes.add(HttpRoute.post("/api/destinations/pause", destinations::pause, "destination", "who", "reason"));
-        routes.add(HttpRoute.post("/api/destinations/resume", destinations::resume, "destination"));
-        routes.add(HttpRoute.post("/api/destinations/set", destinations::set, "destination", "property", "value"));
         routes.add(new HttpRoute(GET, "/api/messages", messages::list, HttpRouteCategory.BROWSE));
         routes.add(
                 HttpRoute.post("/api/messages/replay", messages::replay, "queue", "from", "to", "selector", "target"));
@@ -129,6 +122,18 @@ public final class ConsoleRoutes {
         routes.add(new HttpRoute(GET, "/api/transactions", transactions::list));
         routes.add(HttpRoute.post("/api/transactions/decide", transactions::decide, "xid", "decision"));
         return routes;
+    }
+
+    private static List<HttpRoute> destinationRoutes() {
+        DestinationApi api = new DestinationApi();
+        return List.of(
+                new HttpRoute(GET, "/api/destinations", api::list, HttpRouteCategory.DESTINATIONS),
+                new HttpRoute(GET, "/api/destinations/stats", api::stats, HttpRouteCategory.DESTINATIONS),
+                HttpRoute.post("/api/destinations/create", api::create, "destination"),
+                HttpRoute.post("/api/destinations/delete", api::delete, "destination", "force"),
+                HttpRoute.post("/api/destinations/pause", api::pause, "destination", "who", "reason"),
+                HttpRoute.post("/api/destinations/resume", api::resume, "destination"),
+                HttpRoute.post("/api/destinations/set", api::set, "destination", "property", "value"));
     }
 
     private static List<HttpRoute> subscriptionRoutes(MessageApi messages) {

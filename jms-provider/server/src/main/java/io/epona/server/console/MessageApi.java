@@ -36,7 +36,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** The API handlers that browse, count, purge, move and replay the messages of a queue, and browse those of a subscription. */
+/** The API handlers that browse, count, purge, move and replay a queue's messages, and browse a subscription's. */
 final class MessageApi {
     private static final int DEFAULT_MESSAGES = 20;
     private static final int MAX_MESSAGES = 1_000;

@@ -1,21 +1,21 @@
 package io.epona.server.cli;
 
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import java.util.concurrent.atomic.AtomicBoolean;
-import jakarta.jms.JMSConsumer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.server.shell.CliExitCode;
 import io.epona.testing.Extended;
+import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -72,7 +72,8 @@ class AdministrationSystemTest {
                         + "\"bytes\":0,\"consumers\":0}"),
                 output("destinations", "list", "a.*", "--json"));
         assertEquals(
-                List.of("destination=topic://news messages=0 inFlight=0 delayed=0 bytes=0 consumers=0 subscriptions=0" + " oldestMs=0 inPerSecond=0 outPerSecond=0"),
+                List.of("destination=topic://news messages=0 inFlight=0 delayed=0 bytes=0 consumers=0 subscriptions=0"
+                        + " oldestMs=0 inPerSecond=0 outPerSecond=0"),
                 output("destinations", "stats", "topic://news"));
         assertEquals(
                 CliExitCode.FAILED,
@@ -156,14 +157,16 @@ class AdministrationSystemTest {
         }
 
         assertTrue(stats.matches(".* oldestMs=[1-9]\\d* inPerSecond=[1-9]\\d* outPerSecond=0"), stats);
-        String json = output("destinations", "stats", "queue://orders", "--json").getFirst();
+        String json =
+                output("destinations", "stats", "queue://orders", "--json").getFirst();
         assertTrue(json.endsWith("\"consumers\":0}"), json);
     }
 
     @Test
     void shouldShowDeadLettersAndReturnOnlyThoseThatFit() throws Exception {
         output("destinations", "set", "queue://orders", "maxDeliveries=1");
-        try (JMSContext context = new EponaConnectionFactory(broker.uri()).createContext(JMSContext.SESSION_TRANSACTED)) {
+        try (JMSContext context =
+                new EponaConnectionFactory(broker.uri()).createContext(JMSContext.SESSION_TRANSACTED)) {
             JMSConsumer consumer = context.createConsumer(context.createQueue("orders"), "index < 2");
             for (int i = 0; i < 2; i++) {
                 assertNotNull(consumer.receive(30_000));
@@ -195,7 +198,9 @@ class AdministrationSystemTest {
 
         assertEquals(
                 List.of(start, start + "y", start + "y...", start + "...", '"' + start + "\\" + "u000a\""),
-                output("messages", "browse", "queue://long").stream().map(line -> line.split(" body=")[1]).toList());
+                output("messages", "browse", "queue://long").stream()
+                        .map(line -> line.split(" body=")[1])
+                        .toList());
     }
 
     @Test

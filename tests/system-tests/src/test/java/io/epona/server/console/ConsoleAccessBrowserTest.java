@@ -1,7 +1,5 @@
 package io.epona.server.console;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static io.epona.server.console.ConsoleBrowserTest.click;
 import static io.epona.server.console.ConsoleBrowserTest.look;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -23,6 +21,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The console's pages and actions for users with different permissions. Screenshots are in {@code target/console}. */
 @Full

@@ -14,7 +14,6 @@ import io.epona.testing.Full;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -74,13 +73,17 @@ class ConsoleActionsBrowserTest {
 
     private void send(int count, String kind, long delayMs) {
         for (int i = 0; i < count; i++) {
-            context.createProducer().setProperty("kind", kind).setDeliveryDelay(delayMs).send(context.createQueue("orders"), kind + " " + i);
+            context.createProducer()
+                    .setProperty("kind", kind)
+                    .setDeliveryDelay(delayMs)
+                    .send(context.createQueue("orders"), kind + " " + i);
         }
         context.commit();
     }
 
     private void publish(String pattern, int count) {
-        context.createSharedDurableConsumer(context.createTopic(pattern), "desk").close();
+        context.createSharedDurableConsumer(context.createTopic(pattern), "desk")
+                .close();
         for (int i = 0; i < count; i++) {
             context.createProducer().send(context.createTopic("news.eu"), "edition " + i);
         }
@@ -225,7 +228,8 @@ class ConsoleActionsBrowserTest {
         browser.awaitText("edition 2");
 
         browser.click("Seek…");
-        browser.awaitText("It has 3 messages. A seek forwards removes those before the position, and a seek to end removes them all.");
+        browser.awaitText(
+                "It has 3 messages. A seek forwards removes those before the position, and a seek to end removes them all.");
         browser.fill("dialog input", "end");
         look(browser, "seek");
         browser.click("Seek");
@@ -354,6 +358,7 @@ class ConsoleActionsBrowserTest {
 
         browser.click("Send");
 
-        assertNotNull(context.createConsumer(context.createQueue("orders"), "region = 'eu'").receive(TIMEOUT_MS));
+        assertNotNull(context.createConsumer(context.createQueue("orders"), "region = 'eu'")
+                .receive(TIMEOUT_MS));
     }
 }

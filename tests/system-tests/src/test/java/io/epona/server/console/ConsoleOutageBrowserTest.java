@@ -3,30 +3,19 @@ package io.epona.server.console;
 import static io.epona.server.console.ConsoleBrowserTest.look;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.http.HttpBrokerFixture;
+import io.epona.server.cli.CliProcess;
 import io.epona.testing.Full;
-import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import io.epona.server.cli.CliProcess;
-import io.epona.harness.Ports;
 
 /** The console of a broker process that stops, freezes and returns. Screenshots are in {@code target/console}. */
 @Full
@@ -61,7 +50,11 @@ class ConsoleOutageBrowserTest {
     }
 
     private static void signal(CliProcess broker, String name) throws Exception {
-        assertEquals(0, new ProcessBuilder("sh", "-c", "kill -" + name + " " + broker.pid()).start().waitFor());
+        assertEquals(
+                0,
+                new ProcessBuilder("sh", "-c", "kill -" + name + " " + broker.pid())
+                        .start()
+                        .waitFor());
     }
 
     @Test

@@ -239,13 +239,21 @@ class ConsoleRoutesTest {
     void shouldCountLimitAndStopBulkOperations() throws Exception {
         try (HttpBrokerFixture rig = new HttpBrokerFixture(null).start()) {
             ask(rig, "POST", "/api/destinations/create?destination=queue://small");
-            ask(rig, "POST", "/api/destinations/settings?destination=queue://small&set=maxMessages=1&set=atLimit=dropOldest");
+            ask(
+                    rig,
+                    "POST",
+                    "/api/destinations/settings?destination=queue://small&set=maxMessages=1&set=atLimit=dropOldest");
             for (int i = 0; i < 4; i++) {
                 ask(rig, "POST", "/api/messages/send?destination=queue://orders&delayMs=1h");
             }
             assertEquals(Map.of("messages", 4, "inFlight", 0), ask(rig, "GET", "/api/messages/count?queue=orders"));
-            assertEquals(400, rig.ask("POST", "/api/messages/purge?queue=orders&limit=0", null).statusCode());
-            assertEquals(1, ask(rig, "POST", "/api/messages/purge?queue=orders&limit=1").get("purged"));
+            assertEquals(
+                    400,
+                    rig.ask("POST", "/api/messages/purge?queue=orders&limit=0", null)
+                            .statusCode());
+            assertEquals(
+                    1,
+                    ask(rig, "POST", "/api/messages/purge?queue=orders&limit=1").get("purged"));
 
             var stopped = rig.ask("POST", "/api/messages/move?queue=orders&target=small", null);
 
@@ -267,8 +275,12 @@ class ConsoleRoutesTest {
             assertEquals(1, ((List<?>) stats.get("subscriptions")).size());
             assertEquals(1, ((Map<?, ?>) stats.get("destination")).get("messages"));
             assertEquals(1, ask(rig, "GET", "/api/subscriptions/count" + desk).get("messages"));
-            assertEquals(1, ask(rig, "POST", "/api/subscriptions/unsubscribe" + desk).get("droppedMessages"));
-            assertEquals(404, rig.ask("POST", "/api/subscriptions/unsubscribe" + desk, null).statusCode());
+            assertEquals(
+                    1, ask(rig, "POST", "/api/subscriptions/unsubscribe" + desk).get("droppedMessages"));
+            assertEquals(
+                    404,
+                    rig.ask("POST", "/api/subscriptions/unsubscribe" + desk, null)
+                            .statusCode());
         }
     }
 

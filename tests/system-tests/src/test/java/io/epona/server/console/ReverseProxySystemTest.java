@@ -147,7 +147,8 @@ class ReverseProxySystemTest {
 
             broker.close();
 
-            browser.awaitText("The broker does not respond. A proxy reports status 502. The figures on this page are from");
+            browser.awaitText(
+                    "The broker does not respond. A proxy reports status 502. The figures on this page are from");
             browser.click("Reload users and permissions");
             browser.awaitText("A proxy reports status 502. The outcome of the action is unknown.");
             ConsoleBrowserTest.look(browser, "proxy-down");

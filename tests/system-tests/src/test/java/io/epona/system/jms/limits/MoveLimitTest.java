@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MessagesHandled;
+import io.epona.system.jms.SmallSegmentsTest;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.ResourceAllocationException;
@@ -16,7 +17,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import io.epona.system.jms.SmallSegmentsTest;
 
 /** A move evicts nothing from its target, and a count changes nothing. */
 class MoveLimitTest extends SmallSegmentsTest {
@@ -77,7 +77,8 @@ class MoveLimitTest extends SmallSegmentsTest {
         assertStops("b", " moved=" + (maxMessages - 1) + " remaining=" + (4 - maxMessages));
 
         assertEquals(maxMessages, admin.queue("b").messages());
-        assertEquals(4 - maxMessages, admin.count("a", "n >= " + (maxMessages - 1)).count());
+        assertEquals(
+                4 - maxMessages, admin.count("a", "n >= " + (maxMessages - 1)).count());
     }
 
     @Test
