@@ -12,8 +12,8 @@ public final class ClusterHealthFindings {
     private ClusterHealthFindings() {}
 
     /**
-     * Returns the most severe first: divergence, loss of quorum, each unhealthy member, broken links, invalid files,
-     * failing jobs, unfit followers, then wrong clocks.
+     * Returns the most severe first: divergence, an election or loss of quorum, each unhealthy member, broken links,
+     * invalid files, failing jobs, unfit followers, then wrong clocks.
      */
     public static List<HealthFinding> in(ClusterView view) {
         List<HealthFinding> findings = new ArrayList<>();
@@ -31,12 +31,7 @@ public final class ClusterHealthFindings {
             }
         }
         if (!view.hasQuorum()) {
-            findings.add(new HealthFinding(
-                    "cluster",
-                    "has no quorum, as node " + view.node() + " sees it: " + counts(view),
-                    "start the missing nodes, and check the network between the nodes",
-                    "The cluster has no quorum, as node " + view.node() + " sees it. " + healthyMembers(view)
-                            + " Start the missing nodes, and check the network between the nodes."));
+            findings.add(isElecting(view) ? election(view) : lostQuorum(view));
         }
         view.members().forEach(member -> ofRole(view, member).ifPresent(findings::add));
         view.members().stream()
@@ -76,6 +71,38 @@ public final class ClusterHealthFindings {
     public static void printWarnings(ClusterView view, PrintWriter err) {
         warningsIn(view).forEach(warning -> err.println(warning.line()));
         err.flush();
+    }
+
+    /** Whether the members that take part in an election would be a quorum once it is over. */
+    private static boolean isElecting(ClusterView view) {
+        return !view.hasQuorum() && view.healthyCount() + count(view, ClusterView.Role.ELECTING) >= view.quorum();
+    }
+
+    private static long count(ClusterView view, ClusterView.Role role) {
+        return view.members().stream().filter(member -> member.role() == role).count();
+    }
+
+    private static HealthFinding election(ClusterView view) {
+        String state = (view.leader().isPresent() ? "waits for followers to catch up" : "is electing a leader")
+                + ", as node " + view.node() + " sees it";
+        String remedy = "if this persists, check the nodes' logs and that UDP passes between them in both directions";
+        return new HealthFinding(
+                "cluster",
+                state + ": " + counts(view),
+                remedy,
+                "The cluster " + state + ". Clients wait meanwhile. " + FindingPhrases.sentence(remedy));
+    }
+
+    private static HealthFinding lostQuorum(ClusterView view) {
+        String state = "has no quorum, as node " + view.node() + " sees it";
+        String remedy = count(view, ClusterView.Role.UNREACHABLE) > 0
+                ? "start the missing nodes, and check the network between the nodes"
+                : "all nodes respond, so check those that are not healthy";
+        return new HealthFinding(
+                "cluster",
+                state + ": " + counts(view),
+                remedy,
+                "The cluster " + state + ". " + healthyMembers(view) + " " + FindingPhrases.sentence(remedy));
     }
 
     private static List<HealthFinding> ofFitness(Member member, ClusterView.Fitness fitness) {
@@ -185,7 +212,7 @@ public final class ClusterHealthFindings {
                         view,
                         member,
                         "is resyncing",
-                        view.hasQuorum()
+                        view.hasQuorum() || isElecting(view)
                                 ? "keep the other nodes running until it has finished"
                                 : "it may need a leader: start the missing nodes or, if a majority has lost its data, recover"
                                         + " with epona cluster detach");

@@ -1,6 +1,5 @@
 package io.epona.server.console;
 
-import io.epona.testing.Full;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -15,6 +14,7 @@ import io.epona.server.http.HttpBrokerFixture;
 import io.epona.server.http.HttpRoute;
 import io.epona.server.monitor.BrokerStatusSnapshot;
 import io.epona.testing.Extended;
+import io.epona.testing.Full;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.Queue;
@@ -207,6 +207,8 @@ class ConsoleBrowserTest {
             nodes.kill(0);
             browser.awaitText("No leader is known");
             browser.awaitNoText("All members are healthy");
+            browser.awaitText("The cluster is electing a leader");
+            browser.awaitNoText("no quorum");
             look("failover");
             nodes.electAmongSurvivors(1);
 
