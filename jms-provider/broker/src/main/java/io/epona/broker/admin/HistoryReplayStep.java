@@ -3,13 +3,16 @@ package io.epona.broker.admin;
 import io.epona.broker.admin.ReplayRequestHandler.ReplayParameters;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestination;
+import io.epona.broker.destination.backlog.RoomBeforeEviction;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.flow.ProducerThrottle;
 import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.history.search.MessageHistoryReader;
+import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.storage.effect.EncodedMessageCopier;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.ProducerSequence;
@@ -26,6 +29,9 @@ import java.util.Map;
 /**
  * Executes one request of a replay: reads part of the log and republishes the matching messages, in short event loop
  * tasks. Pauses while the disk lags. Event loop only.
+ *
+ * <p>Like a move, a step ends before a message that would make its target evict another. It is rejected only if that
+ * message is its first, so that the client learns how many were replayed.
  */
 final class HistoryReplayStep implements ProducerThrottle.Waiter {
 
@@ -113,11 +119,12 @@ final class HistoryReplayStep implements ProducerThrottle.Waiter {
         } else if (throttle.mustWait(this)) {
             return;
         }
+        boolean hasRoom;
         try {
             SendDestination destination = requireTarget();
             WriteDurabilityScope scope = effects.deferrable(true);
             try (scope) {
-                publishSome(destination);
+                hasRoom = publishSome(destination);
             }
         } catch (RequestRejectedException e) {
             history.close();
@@ -132,7 +139,13 @@ final class HistoryReplayStep implements ProducerThrottle.Waiter {
             return;
         }
         taskCount += history.isAwaitingRead() ? 0 : 1;
-        if (history.isAtEnd() || taskCount == TASKS) {
+        if (!hasRoom) {
+            // The reader has passed the message that does not fit, so the next request must open a new one.
+            history.close();
+            end();
+            long after = duplicateDetector.lastSequence(parameters.replay());
+            request.respondWhenDurable(BulkResult.ofHistory(count, parameters.replay(), after, false));
+        } else if (history.isAtEnd() || taskCount == TASKS) {
             end();
             replays.onDone(request, parameters, count, history);
         } else {
@@ -157,12 +170,22 @@ final class HistoryReplayStep implements ProducerThrottle.Waiter {
         return destinations.target(parameters.target(), true, DestinationAuthorizer.BROKER);
     }
 
-    private void publishSome(SendDestination destination) throws RequestRejectedException {
+    /** Returns false if it has stopped at the target's limit. */
+    private boolean publishSome(SendDestination destination) throws RequestRejectedException {
+        MessageQueue queue = DestinationAdminHandler.requireQueue(destinations, parameters.target());
+        DestinationLimits limits = destinations.policies().limits(parameters.target(), false);
         Map<String, Object> properties = history.copyProperties();
         history.refill();
         while (history.next(last)) {
             StoredMessage copy =
                     copier.toQueue(history.message(), parameters.target(), properties, history.dueMs(replays.nowMs()));
+            if (limits.isForOldest()
+                    && !new RoomBeforeEviction(queue, parameters.target(), limits).take(1, copy.size())) {
+                if (count == 0) {
+                    throw MoveTargets.wouldEvict(new MoveTargets.Target(destination, queue), limits);
+                }
+                return false;
+            }
             if (!effects.reserve().admit(DiskUse.MESSAGES, 1, copy.length())) {
                 throw effects.reserve().rejection();
             }
@@ -173,5 +196,6 @@ final class HistoryReplayStep implements ProducerThrottle.Waiter {
         }
         // The log pin also advances where nothing matched, so a resumed replay must not need that part again.
         replays.notePassed(parameters.replay(), history.isAtEnd() ? last : history.number());
+        return true;
     }
 }

@@ -94,7 +94,8 @@ public final class MoveTargets {
         return count;
     }
 
-    private static RequestRejectedException wouldEvict(Target target, DestinationLimits limits) {
+    /** The rejection of a move or replay whose next message does not fit. */
+    static RequestRejectedException wouldEvict(Target target, DestinationLimits limits) {
         QueueName name = target.queue().fullName();
         return new RequestRejectedException(
                 ErrorCode.RESOURCES_EXHAUSTED,

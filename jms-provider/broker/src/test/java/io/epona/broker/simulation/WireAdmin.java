@@ -1,6 +1,7 @@
 package io.epona.broker.simulation;
 
 import io.epona.broker.settings.Route;
+import io.epona.protocol.reason.ReasonTexts;
 import io.epona.protocol.wire.BrowseResponseDecoder;
 import io.epona.protocol.wire.BrowseSubscriptionEncoder;
 import io.epona.protocol.wire.ChangeMembersEncoder;
@@ -233,7 +234,11 @@ final class WireAdmin implements AdminDriver {
         MessagesHandledDecoder response = null;
         while (response == null || response.complete() == 0) {
             long afterMessage = response == null ? 0 : response.afterMessage();
-            response = handled(simulation.repeating(() -> step.ask(replay, afterMessage, false)));
+            WireConnection.Frame frame = simulation.repeating(() -> step.ask(replay, afterMessage, false));
+            if (frame.error() != null && frame.error().contains(ReasonTexts.WOULD_EVICT)) {
+                return frame.brokerResponse();
+            }
+            response = handled(frame);
             count += response.count();
         }
         simulation.repeating(() -> step.ask(replay, 0, true));

@@ -425,6 +425,7 @@ public final class EponaAdmin implements AutoCloseable {
      * @return the number of messages replayed
      * @throws JMSException with code {@code EPONA-5003} if the time range is not in the past, or the messages are no
      *     longer retained
+     * @throws jakarta.jms.ResourceAllocationException as {@link #continueReplay} does
      */
     public long replay(Replay replay, LongConsumer progress) throws JMSException {
         return continueReplay(replay, beginReplay(replay), progress);
@@ -449,6 +450,8 @@ public final class EponaAdmin implements AutoCloseable {
      * @param number the replay's number
      * @param progress periodically receives the number replayed by this call so far
      * @return the number of messages replayed by this call
+     * @throws jakarta.jms.ResourceAllocationException with code {@code EPONA-2004} if the target would evict a message
+     *     at a {@code dropOldest} or {@code deadLetter} limit. The replay can be continued when the target has room.
      */
     public long continueReplay(Replay replay, long number, LongConsumer progress) throws JMSException {
         return namedReplay("", replay).finish(number, progress);

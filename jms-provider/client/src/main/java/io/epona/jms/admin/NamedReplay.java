@@ -3,7 +3,9 @@ package io.epona.jms.admin;
 import io.epona.jms.link.AdminRequestSender.BulkStepResult;
 import io.epona.jms.link.AdminRequestSender.QueueCursor;
 import io.epona.jms.request.AdminSession;
+import io.epona.protocol.reason.ReasonTexts;
 import jakarta.jms.JMSException;
+import jakarta.jms.ResourceAllocationException;
 import java.util.Objects;
 import java.util.function.LongConsumer;
 
@@ -46,13 +48,14 @@ public final class NamedReplay {
      * @param number the replay's number
      * @param progress periodically receives the number replayed by this call so far
      * @return the number of messages replayed by this call
+     * @throws ResourceAllocationException as {@link EponaAdmin#continueReplay} does; the name is then kept
      */
     public long finish(long number, LongConsumer progress) throws JMSException {
         long count = 0;
         QueueCursor cursor = new QueueCursor(number, 0, 0);
         boolean isComplete = false;
         while (!isComplete) {
-            BulkStepResult handled = shard.call(MessageRequests.replay(replay, name, cursor, false));
+            BulkStepResult handled = step(cursor, count);
             count += handled.count();
             cursor = handled.cursor();
             isComplete = handled.isComplete();
@@ -62,6 +65,18 @@ public final class NamedReplay {
         // everything twice.
         forget(number);
         return count;
+    }
+
+    private BulkStepResult step(QueueCursor cursor, long countSoFar) throws JMSException {
+        try {
+            return shard.call(MessageRequests.replay(replay, name, cursor, false));
+        } catch (ResourceAllocationException e) {
+            if (!ReasonTexts.isWouldEvict(e.getMessage())) {
+                throw e;
+            }
+            throw new ResourceAllocationException(
+                    e.getMessage() + " replay=" + cursor.lastMessage() + " replayed=" + countSoFar, e.getErrorCode());
+        }
     }
 
     /** Abandons the unfinished replay of this name, if any, so that {@link #begin} starts a new one. */

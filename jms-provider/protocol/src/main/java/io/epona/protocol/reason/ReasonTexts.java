@@ -71,7 +71,7 @@ public final class ReasonTexts {
         return room.matches() ? Integer.parseInt(room.group(1)) : 0;
     }
 
-    /** Whether the message of an exception says that a move has reached an evicting limit of its target. */
+    /** Whether the message of an exception says that a move or replay has reached an evicting limit of its target. */
     public static boolean isWouldEvict(String message) {
         ErrorCode code = codeOf(message);
         return code == ErrorCode.RESOURCES_EXHAUSTED

@@ -26,7 +26,8 @@ import picocli.CommandLine.Parameters;
             "Replay messages from the history of a queue or topic, consumed or not, and print the count.",
             "Replayed messages have the property JMS_Epona_Replayed, keep their due time, and do not expire.",
             "The destination property retentionMs determines how much history is available.",
-            "If the replay is interrupted, run the same command again to resume it."
+            "A replay evicts nothing: it stops at a dropOldest or deadLetter limit of its target.",
+            "If the replay stops or is interrupted, run the same command again to resume it."
         },
         exitCodeList = {"0:success", "1:failed; run the same command to resume", "2:usage error"})
 final class MessagesReplayCommand implements Callable<Integer> {

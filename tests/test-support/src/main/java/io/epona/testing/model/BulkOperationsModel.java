@@ -4,7 +4,6 @@ import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.ObservedDelivery;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -63,20 +62,11 @@ public final class BulkOperationsModel {
         return fitting(wanted, target).size() < wanted.size();
     }
 
-    /** Messages that are in flight or delayed take room, too. A sole message always fits. */
     private List<ModelMessageCopy> fitting(List<ModelMessageCopy> wanted, ModelDestinationName target) {
-        ModelDestinationPolicy policy = topology.policy(target);
-        List<ModelMessageCopy> held = new ArrayList<>(topology.find(target).queue.copies);
-        for (int i = 0; i < wanted.size() && policy.evicts(); i++) {
-            held.add(wanted.get(i));
-            if (DestinationTopologyModel.reaches(held.size() - 1, policy.number("maxMessages"))
-                    || held.size() > 1
-                            && DestinationTopologyModel.reaches(
-                                    DestinationTopologyModel.bytesOf(held), policy.number("maxBytes"))) {
-                return wanted.subList(0, i);
-            }
-        }
-        return wanted;
+        return wanted.subList(
+                0,
+                topology.roomBeforeEviction(
+                        target, wanted.stream().map(ModelMessageCopy::message).toList()));
     }
 
     /** Whether a message that is moved there may make room for the next, by replacing a last value. */

@@ -265,6 +265,25 @@ public final class DestinationTopologyModel {
                                 !copy.isWaiting() && reaches(nowMs - copy.arrivalMs, policy.number("maxAgeMs")));
     }
 
+    /**
+     * How many of these messages, from the first on, a queue takes without evicting any. Messages that are in flight or
+     * delayed take room, too. A sole message always fits.
+     */
+    int roomBeforeEviction(ModelDestinationName target, List<ModelMessage> wanted) {
+        ModelDestinationPolicy policy = policy(target);
+        List<ModelMessageCopy> held = List.copyOf(find(target).queue.copies);
+        long bytes = bytesOf(held);
+        for (int i = 0; i < wanted.size() && policy.evicts(); i++) {
+            int countBefore = held.size() + i;
+            bytes += wanted.get(i).body().length() + OVERHEAD;
+            if (reaches(countBefore, policy.number("maxMessages"))
+                    || countBefore > 0 && reaches(bytes, policy.number("maxBytes"))) {
+                return i;
+            }
+        }
+        return wanted.size();
+    }
+
     static boolean reaches(long value, long limit) {
         return limit > 0 && value >= limit;
     }

@@ -97,10 +97,7 @@ public final class MessageHistoryModel {
      */
     public int replay(
             ModelDestinationName source, ModelDestinationName target, ModelSelector selector, long fromMs, long toMs) {
-        List<ModelMessageArrival> replayed = since(source, fromMs).stream()
-                .filter(arrival -> (toMs == 0 || arrival.timeMs < toMs) && selector.selects(arrival.message))
-                .filter(arrival -> !source.equals(arrival.replayedFrom))
-                .toList();
+        List<ModelMessageArrival> replayed = replayable(source, selector, fromMs, toMs);
         for (ModelMessageArrival arrival : replayed) {
             ModelMessageArrival copy =
                     new ModelMessageArrival(arrival.message.movedTo(target, 0), arrival.cause, true, arrival.dueMs);
@@ -108,6 +105,23 @@ public final class MessageHistoryModel {
             topology.publish(copy, null);
         }
         return replayed.size();
+    }
+
+    /** Whether a replay would stop before its first message, because its target would evict another. */
+    public boolean hasNoRoom(
+            ModelDestinationName source, ModelDestinationName target, ModelSelector selector, long fromMs, long toMs) {
+        List<ModelMessage> wanted = replayable(source, selector, fromMs, toMs).stream()
+                .map(arrival -> arrival.message)
+                .toList();
+        return !wanted.isEmpty() && topology.roomBeforeEviction(target, wanted) == 0;
+    }
+
+    private List<ModelMessageArrival> replayable(
+            ModelDestinationName source, ModelSelector selector, long fromMs, long toMs) {
+        return since(source, fromMs).stream()
+                .filter(arrival -> (toMs == 0 || arrival.timeMs < toMs) && selector.selects(arrival.message))
+                .filter(arrival -> !source.equals(arrival.replayedFrom))
+                .toList();
     }
 
     private List<ModelMessageArrival> lacking(ModelQueue subscription, long fromMs) {

@@ -64,6 +64,11 @@ final class HistorySteps {
         ModelSelector selector = trial.selector();
         trial.note("replay " + source + " to " + target + " " + selector + " fromMs=" + fromMs + " toMs=" + toMs);
         Supplier<BrokerResponse> call = () -> trial.admin.replay(source, target, selector, fromMs, toMs);
+        if (trial.model.history().hasNoRoom(source, target, selector, fromMs, toMs)) {
+            // A crash would make room in the target, by dropping its non-persistent messages.
+            trial.expect(false, call.get());
+            return;
+        }
         BrokerResponse response =
                 trial.model.history().isRetained(source, fromMs) ? trial.crashable(false, call) : call.get();
         if (isDone(trial, source, fromMs, response)) {

@@ -21,6 +21,7 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
+import jakarta.jms.ResourceAllocationException;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import java.time.Instant;
@@ -34,6 +35,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Replay of retained messages. */
 @Extended
@@ -339,6 +342,60 @@ class ReplayTest extends SmallSegmentsTest {
         assertEquals(count, done[0] + rest);
         assertEquals(range(0, count), indexes("again"));
         assertEquals(0, admin.continueReplay(replay, number, _ -> {}), "it was complete");
+    }
+
+    private List<Integer> drainIndexes(String queue) throws JMSException {
+        List<Integer> indexes = new ArrayList<>();
+        for (Message message : drain(queue)) {
+            indexes.add(message.getIntProperty("index"));
+        }
+        return indexes;
+    }
+
+    /** Limits the target, gives it the live message -1, and returns a replay of the messages 0 to 2. */
+    private Replay replayIntoLimit(String atLimit, String key, int limit) throws JMSException {
+        admin.setQueueProperties("again", false, Map.of(key, "" + limit, "atLimit", atLimit));
+        send(session.createQueue("again"), -1, 0);
+        send(0, 3);
+        return Replay.ofQueue("orders", start).into("again");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"dropOldest,4", "dropOldest,5", "deadLetter,4", "block,2", "refuse,2"})
+    void shouldReplayAllIfNothingIsEvicted(String atLimit, int maxMessages) throws Exception {
+        assertEquals(3, admin.replay(replayIntoLimit(atLimit, "maxMessages", maxMessages), _ -> {}));
+
+        assertEquals(List.of(-1, 0, 1, 2), drainIndexes("again"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "dropOldest,maxMessages,1,0",
+        "dropOldest,maxMessages,3,2",
+        "deadLetter,maxMessages,3,2",
+        "dropOldest,maxBytes,1,0"
+    })
+    void shouldStopBeforeTheTargetEvicts(String atLimit, String key, int limit, int replayed) throws Exception {
+        Replay replay = replayIntoLimit(atLimit, key, limit);
+
+        JMSException stop = assertThrows(ResourceAllocationException.class, () -> admin.replay(replay, _ -> {}));
+
+        assertEquals("EPONA-2004", stop.getErrorCode());
+        assertTrue(stop.getMessage().endsWith(" replayed=" + replayed), stop.getMessage());
+        assertEquals(IntStream.range(-1, replayed).boxed().toList(), drainIndexes("again"));
+    }
+
+    @Test
+    void shouldResumeWithTheMessageThatDidNotFit() throws Exception {
+        Replay replay = replayIntoLimit("dropOldest", "maxMessages", 2);
+        long number = admin.beginReplay(replay);
+        assertThrows(ResourceAllocationException.class, () -> admin.continueReplay(replay, number, _ -> {}));
+        restart();
+        assertEquals(List.of(-1, 0), drainIndexes("again"));
+
+        assertEquals(2, admin.continueReplay(replay, number, _ -> {}));
+
+        assertEquals(List.of(1, 2), drainIndexes("again"));
     }
 
     @Test
