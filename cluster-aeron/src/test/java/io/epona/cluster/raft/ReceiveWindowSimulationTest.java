@@ -25,15 +25,16 @@ class ReceiveWindowSimulationTest {
     @Test
     void shouldNeitherOverflowNorWaitForAFollowerThatPauses() throws Exception {
         new RaftSimulation(4, EnumSet.allOf(Correction.class)).run(3, 1_000, cluster -> {
-            SimulatedNode slow = start(cluster);
-            long electedNs = slow.status().electedNs();
-            for (int burst = 0; burst < 5; burst++) {
-                commitDuringPause(cluster, slow, NodeSettings.LOG_TERM_LENGTH / 4);
-                cluster.awaitRecovery(cluster::startAll);
-            }
+            pauseDuringBursts(cluster);
             assertEquals(0, cluster.network().overflowCount());
-            assertTrue(cluster.network().batchCount() > 0, "the log was sent in batches");
-            assertEquals(electedNs, slow.status().electedNs(), "it has stayed on the live stream");
+            return 0;
+        });
+    }
+
+    @Test
+    void shouldKeepAFollowerThatPausesOnTheLiveStreamWhenBatchesAreReordered() throws Exception {
+        simulation.run(3, 1_000, cluster -> {
+            pauseDuringBursts(cluster);
             return 0;
         });
     }
@@ -61,6 +62,17 @@ class ReceiveWindowSimulationTest {
         cluster.awaitRecovery(cluster::startAll);
         assertTrue(cluster.nodes().get(0).isServing());
         return cluster.nodes().get(2);
+    }
+
+    private static void pauseDuringBursts(SimulatedCluster cluster) throws Exception {
+        SimulatedNode slow = start(cluster);
+        long electedNs = slow.status().electedNs();
+        for (int burst = 0; burst < 5; burst++) {
+            commitDuringPause(cluster, slow, NodeSettings.LOG_TERM_LENGTH / 4);
+            cluster.awaitRecovery(cluster::startAll);
+        }
+        assertTrue(cluster.network().batchCount() > 0, "the log was sent in batches");
+        assertEquals(electedNs, slow.status().electedNs(), "it has stayed on the live stream");
     }
 
     private static void commitDuringPause(SimulatedCluster cluster, SimulatedNode follower, int length)
