@@ -24,6 +24,8 @@ public final class HttpException extends Exception {
     static final int INTERNAL_ERROR = 500;
     /** The broker is temporarily unavailable. */
     public static final int UNAVAILABLE = 503;
+    /** The request may or may not have taken effect. */
+    static final int OUTCOME_UNKNOWN = 504;
 
     private static final long serialVersionUID = 1L;
 

@@ -261,7 +261,10 @@ final class HttpUserConnectionCache implements AutoCloseable {
             status = HttpException.CONFLICT;
         } else if (code.equals(ErrorCode.INTERNAL_ERROR.label())) {
             status = HttpException.INTERNAL_ERROR;
+        } else if (code.equals(ErrorCode.OUTCOME_UNKNOWN.label())) {
+            status = HttpException.OUTCOME_UNKNOWN;
         } else if (code.startsWith("EPONA-1")
+                || code.equals(ErrorCode.CLOSED.label())
                 || code.equals(ErrorCode.RESOURCES_EXHAUSTED.label())
                 || code.equals(ErrorCode.QUOTA_EXCEEDED.label())) {
             status = HttpException.UNAVAILABLE;
