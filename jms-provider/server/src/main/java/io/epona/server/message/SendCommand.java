@@ -1,6 +1,7 @@
 package io.epona.server.message;
 
 import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationConnectionOptions;
 import io.epona.server.shell.DestinationUriParser;
@@ -15,6 +16,7 @@ import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -107,23 +109,35 @@ public final class SendCommand implements Callable<Integer> {
                     ? new TransactedLineSender(session, producer, tracker, mode.batch)
                     : new AsyncLineSender(producer, tracker, window());
             progress.start();
-            sendAll(source, session, sender, tracker);
+            Optional<IOException> inputFailure = sendAll(source, session, sender, tracker);
             progress.finish();
             tracker.check();
+            if (inputFailure.isPresent()) {
+                throw new CommandFailedException(
+                        CliExitCode.FAILED,
+                        "a line cannot be read, and only the lines before it were sent: confirmed=" + progress.count()
+                                + " cause=" + CommandErrorReporter.cause(inputFailure.get()),
+                        inputFailure.get());
+            }
         } finally {
             interruption.disarm();
         }
         return CliExitCode.OK;
     }
 
-    private void sendAll(MessageBodySource source, Session session, LineSender sender, SendConfirmationTracker tracker)
-            throws JMSException, IOException, InterruptedException {
+    /** Returns why the input has ended early, if it has. */
+    private Optional<IOException> sendAll(
+            MessageBodySource source, Session session, LineSender sender, SendConfirmationTracker tracker)
+            throws JMSException, InterruptedException {
         try {
             String body = source.next();
             for (long line = 1; body != null && !tracker.hasFailed(); line++) {
                 sender.send(messages.withProperties(session.createTextMessage(body)), line);
                 body = source.next();
             }
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(e);
         } finally {
             sender.finish();
         }

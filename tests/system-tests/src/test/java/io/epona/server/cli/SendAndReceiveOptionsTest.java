@@ -11,12 +11,18 @@ import jakarta.jms.Queue;
 import jakarta.jms.StreamMessage;
 import java.io.ByteArrayInputStream;
 import java.io.ObjectInputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The options of {@code epona send} that shape a message, and those of {@code epona receive} that select one. */
 class SendAndReceiveOptionsTest extends JmsTest {
@@ -75,6 +81,18 @@ class SendAndReceiveOptionsTest extends JmsTest {
             assertEquals(1, run.err().size(), run::toString);
         }
         assertEquals(List.of(), succeed("", "destinations", "list", "--json"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--window=8", "--transacted-batch=8"})
+    void shouldSayHowManyLinesItHasSentBeforeAnUnreadableOne(String mode, @TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("lines"), "a\nb\nGrüße\nd\n", StandardCharsets.ISO_8859_1);
+
+        CliResult run = epona("", "send", "queue://orders", mode, "--file", file.toString());
+
+        assertEquals(1, run.exitCode(), run::toString);
+        assertTrue(run.err().getLast().matches(".* confirmed=2 .*not UTF-8.* line=3"), run::toString);
+        assertEquals(List.of("a", "b"), succeed("", "receive", "queue://orders"));
     }
 
     @Test
