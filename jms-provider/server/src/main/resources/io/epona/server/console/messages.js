@@ -111,15 +111,16 @@ export function purgeButton(source, messages, isCatchingUp = () => false) {
         if (selection.messages === 0 && !endsCatchUp) {
             return `nothing to remove: ${selection.phrase}, apart from ${count(selection.inFlight)} in flight`;
         }
-        const history = endsCatchUp ? " The subscription is catching up, and also skips the rest of its history." : "";
-        if (!await confirmDialog(`Remove ${selection.phrase}? ${selectionNote(selection)}${history} This cannot be undone.`, "Remove")) {
+        const extent = endsCatchUp ? "The subscription is catching up, and also skips the rest of its history."
+            : "If more arrive meanwhile, only this many are removed, in the order of delivery.";
+        if (!await confirmDialog(`Remove ${selection.phrase}? ${selectionNote(selection)} ${extent} This cannot be undone.`, "Remove")) {
             return null;
         }
         const limit = endsCatchUp ? "" : selection.messages ?? "";
         const done = await callApi(source.purge, { ...source.key, selector, limit }, "POST");
         const left = await countSelection(source, selector).catch(() => ({}));
         return `${count(done.purged)} removed, ${count(left.inFlight ?? done.leftInFlight)} left in flight`
-            + (left.messages > 0 ? `, ${count(left.messages)} more since the count` : "");
+            + (left.messages > 0 ? `, ${count(left.messages)} matching left` : "");
     }, "danger");
 }
 

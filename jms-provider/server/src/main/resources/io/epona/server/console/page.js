@@ -39,6 +39,11 @@ export function messageCount(value) {
     return `${count(value)} ${value === 1 ? "message" : "messages"}`;
 }
 
+/** What a dialog says after a count if its action also takes the messages that arrive while it is open. */
+export function laterArrivals() {
+    return `The count is from ${time(Date.now())}, and messages that arrive after it are included.`;
+}
+
 export function count(value) {
     return value === null || value === undefined ? "–" : value.toLocaleString("en");
 }

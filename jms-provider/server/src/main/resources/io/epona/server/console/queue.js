@@ -1,5 +1,5 @@
 // The page of a queue or topic: its statistics, consumers and messages.
-import { action, age, bytes, count, h, heading, confirmDialog, destinationOf, messageCount, render, subscriptionLink, table, tile } from "./page.js";
+import { action, age, bytes, count, h, heading, confirmDialog, destinationOf, laterArrivals, messageCount, render, subscriptionLink, table, tile } from "./page.js";
 import { checkBroker, grant, me, needs, permissionsOn } from "./access.js";
 import { callApi, findApi } from "./api.js";
 import { charts, depthChart, rateChart } from "./charts.js";
@@ -136,7 +136,7 @@ function deletion(uri) {
     return action("Delete…", async () => {
         const { destination, wildcardMessages } = await callApi("destinations/stats", { destination: uri });
         const content = `${uri.startsWith("topic://") ? "its subscriptions and their" : "its"} ${messageCount(destination.messages - wildcardMessages)}`;
-        if (!await confirmDialog(`Delete ${uri} with ${content}, even if it is in use? This cannot be undone.`, "Delete")) {
+        if (!await confirmDialog(`Delete ${uri} with ${content}, even if it is in use? ${laterArrivals()} This cannot be undone.`, "Delete")) {
             return null;
         }
         const done = await callApi("destinations/delete", { destination: uri, force: true }, "POST");
@@ -151,7 +151,7 @@ function actions(source, messages) {
     const back = action("Send back…", async () => {
         const selector = messages.selector();
         const selection = await countSelection(source, selector);
-        if (!await confirmDialog(`Send ${selection.phrase} back to where they came from?`, "Send back")) {
+        if (!await confirmDialog(`Send ${selection.phrase} back to where they came from? ${laterArrivals()}`, "Send back")) {
             return null;
         }
         const done = await callApi("messages/return", { queue, selector }, "POST");
@@ -160,7 +160,8 @@ function actions(source, messages) {
     const move = action("Move…", async () => {
         const selector = messages.selector();
         const selection = await countSelection(source, selector);
-        const target = await confirmDialog(`Move ${selection.phrase} to which queue? ${selectionNote(selection)}`, "Move", "target queue");
+        const target = await confirmDialog(`Move ${selection.phrase} to which queue? ${selectionNote(selection)} ${laterArrivals()}`,
+            "Move", "target queue");
         if (!target) {
             return null;
         }

@@ -1,5 +1,5 @@
 // The list of durable subscriptions, and the page of one of them.
-import { action, age, bytes, confirmDialog, count, h, heading, link, messageCount, render, subscriptionLink, table, tile } from "./page.js";
+import { action, age, bytes, confirmDialog, count, h, heading, laterArrivals, link, messageCount, render, subscriptionLink, table, tile } from "./page.js";
 import { grant, needs, permissionsOn } from "./access.js";
 import { callApi } from "./api.js";
 import { filterField, pager } from "./lists.js";
@@ -48,7 +48,7 @@ export function subscriptionPage(subject) {
     let may = null;
     const deletion = action("Delete…", async () => {
         const text = `Delete the subscription ${title} with its ${messageCount(await backlogOf(key))}? Its consumers must be closed.`;
-        if (!await confirmDialog(`${text} This cannot be undone.`, "Delete")) {
+        if (!await confirmDialog(`${text} ${laterArrivals()} This cannot be undone.`, "Delete")) {
             return null;
         }
         // A user who only receives from the topic does it as an application would, and may not list subscriptions.

@@ -2,7 +2,8 @@
 import { checkBroker, me, needs, permissionsByDestination } from "./access.js";
 import { callApi } from "./api.js";
 import { recall, reloading, remember, remembered } from "./lists.js";
-import { action, bytes, count, destinationOf, field, formDialog, h, heading, link, confirmDialog, messageCount, render, subscriptionLink, table, time } from "./page.js";
+import { action, bytes, count, destinationOf, field, formDialog, h, heading, laterArrivals, link, confirmDialog, messageCount, render,
+    subscriptionLink, table, time } from "./page.js";
 
 const RESULT_LIMIT = 100;
 
@@ -168,14 +169,14 @@ export async function backlogOf({ clientId, subscription }) {
 /** The button that moves a durable subscription to another position in its topic's history. */
 export function seek(row) {
     return needs("administer", action("Seek…", async () => {
-        const before = await backlogOf(row);
-        const warning = before === 0 ? "" : ` It has ${messageCount(before)}. A seek forwards removes those before the position,`
-            + " and a seek to end removes them all. This cannot be undone.";
+        const warning = ` It has ${messageCount(await backlogOf(row))}. A seek forwards removes those before the position,`
+            + ` and a seek to end removes them all. ${laterArrivals()} This cannot be undone.`;
         const to = await confirmDialog(`Enter the new position of ${row.subscription}. Its consumers must be closed.${warning}`,
             "Seek", "-1h, start, end, a time or a message ID");
         if (!to) {
             return null;
         }
+        const before = await backlogOf(row);
         await callApi("subscriptions/seek", { clientId: row.clientId, subscription: row.subscription, to }, "POST");
         const after = await backlogOf(row).then((messages) => `: it had ${messageCount(before)}, and has ${count(messages)}`, () => "");
         return `${row.subscription} moved to ${to}${after}`;

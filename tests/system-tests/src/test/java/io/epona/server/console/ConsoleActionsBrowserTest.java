@@ -186,7 +186,7 @@ class ConsoleActionsBrowserTest {
         send(1, "old", 0);
         browser.click("Remove");
 
-        browser.awaitText("5 removed, 0 left in flight, 1 more since the count");
+        browser.awaitText("5 removed, 0 left in flight, 1 matching left");
         assertEquals(2, admin.queue("orders").messages());
     }
 
@@ -231,10 +231,12 @@ class ConsoleActionsBrowserTest {
         browser.awaitText(
                 "It has 3 messages. A seek forwards removes those before the position, and a seek to end removes them all.");
         browser.fill("dialog input", "end");
+        browser.awaitText("messages that arrive after it are included");
         look(browser, "seek");
+        publish("news.eu", 2);
         browser.click("Seek");
 
-        browser.awaitText("desk moved to end: it had 3 messages, and has 0");
+        browser.awaitText("desk moved to end: it had 5 messages, and has 0");
         browser.awaitNoText("edition 2");
     }
 
