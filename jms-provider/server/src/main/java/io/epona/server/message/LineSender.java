@@ -1,5 +1,6 @@
 package io.epona.server.message;
 
+import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 
 /**
@@ -8,7 +9,7 @@ import jakarta.jms.Message;
  */
 interface LineSender {
     /** @param line the message's input line, starting at 1 */
-    void send(Message message, long line) throws InterruptedException;
+    void send(Message message, long line) throws InterruptedException, JMSException;
 
     /** Waits until the outcome of everything sent is known. */
     void finish() throws InterruptedException;
