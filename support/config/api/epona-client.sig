@@ -190,8 +190,9 @@ supr java.lang.Record
 
 CLSS public final io.epona.jms.admin.DurableSubscriptions
 meth public io.epona.jms.admin.DurableSubscriptionInfo find(java.lang.String,java.lang.String) throws jakarta.jms.JMSException
-meth public io.epona.jms.admin.MessagesHandled count(java.lang.String,java.lang.String,java.lang.String) throws jakarta.jms.JMSException
+meth public io.epona.jms.admin.MessageCount count(java.lang.String,java.lang.String,java.lang.String) throws jakarta.jms.JMSException
 meth public io.epona.jms.admin.MessagesHandled purge(java.lang.String,java.lang.String,java.lang.String,long,java.util.function.LongConsumer) throws jakarta.jms.JMSException
+meth public io.epona.jms.admin.MessagesHandled purgeUpTo(java.lang.String,java.lang.String,java.lang.String,long,long) throws jakarta.jms.JMSException
 meth public java.util.Enumeration<jakarta.jms.Message> browse(java.lang.String,java.lang.String,java.lang.String) throws jakarta.jms.JMSException
 meth public java.util.List<io.epona.jms.admin.DurableSubscriptionInfo> list(java.lang.String) throws jakarta.jms.JMSException
 meth public long delete(java.lang.String,java.lang.String,boolean) throws jakarta.jms.JMSException
@@ -206,9 +207,10 @@ meth public io.epona.jms.admin.DelayedMessages delayed(java.lang.String) throws 
 meth public io.epona.jms.admin.DestinationInfo queue(java.lang.String) throws jakarta.jms.JMSException
 meth public io.epona.jms.admin.DestinationInfo topic(java.lang.String) throws jakarta.jms.JMSException
 meth public io.epona.jms.admin.DurableSubscriptions durableSubscriptions()
-meth public io.epona.jms.admin.MessagesHandled count(java.lang.String,java.lang.String) throws jakarta.jms.JMSException
+meth public io.epona.jms.admin.MessageCount count(java.lang.String,java.lang.String) throws jakarta.jms.JMSException
 meth public io.epona.jms.admin.MessagesHandled move(java.lang.String,java.lang.String,java.lang.String,long,java.util.function.LongConsumer) throws jakarta.jms.JMSException
 meth public io.epona.jms.admin.MessagesHandled purge(java.lang.String,java.lang.String,long,java.util.function.LongConsumer) throws jakarta.jms.JMSException
+meth public io.epona.jms.admin.MessagesHandled purgeUpTo(java.lang.String,java.lang.String,long,long) throws jakarta.jms.JMSException
 meth public io.epona.jms.admin.NamedReplay namedReplay(java.lang.String,io.epona.jms.admin.Replay) throws jakarta.jms.JMSException
 meth public io.epona.jms.admin.Shards shards()
 meth public java.util.List<io.epona.jms.admin.DestinationInfo> destinations(java.lang.String) throws jakarta.jms.JMSException
@@ -240,6 +242,16 @@ meth public void setQueueProperties(java.lang.String,boolean,java.util.Map<java.
 meth public void setTopicProperties(java.lang.String,boolean,java.util.Map<java.lang.String,java.lang.String>) throws jakarta.jms.JMSException
 meth public void stepDown(long) throws jakarta.jms.JMSException
 supr java.lang.Object
+
+CLSS public final io.epona.jms.admin.MessageCount
+cons public init(long,long,long)
+meth public final boolean equals(java.lang.Object)
+meth public final int hashCode()
+meth public final java.lang.String toString()
+meth public long inFlight()
+meth public long lastMessage()
+meth public long messages()
+supr java.lang.Record
 
 CLSS public final io.epona.jms.admin.MessagesHandled
 cons public init(long,long)

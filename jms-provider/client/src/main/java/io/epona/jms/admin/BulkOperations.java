@@ -40,10 +40,20 @@ final class BulkOperations {
     }
 
     /** Counts the messages that a purge would remove. Its steps may remove none, which makes the broker count. */
-    MessagesHandled count(BulkRequest purge) throws JMSException {
+    MessageCount count(BulkRequest purge) throws JMSException {
         BulkRequest count = (cursor, ignored) -> purge.step(cursor, 0);
-        return run(
-                purge.routing(), shards -> List.of(count), new BulkProgress(Long.MAX_VALUE, () -> true, total -> {}));
+        BulkProgress progress = new BulkProgress(Long.MAX_VALUE, () -> true, total -> {});
+        MessagesHandled found = run(purge.routing(), shards -> List.of(count), progress);
+        return new MessageCount(found.count(), found.leftInFlight(), progress.lastMessage());
+    }
+
+    /** Runs a purge that ends at the last message of a count, and not at the last one of now. */
+    MessagesHandled purgeUpTo(BulkRequest purge, long limit, long lastMessage) throws JMSException {
+        // The broker would take 0 for now.
+        long last = Math.max(1, lastMessage);
+        BulkRequest bounded =
+                (cursor, count) -> purge.step(new QueueCursor(last, cursor.priority(), cursor.afterMessage()), count);
+        return run(bounded, limit, total -> {});
     }
 
     /** Runs a bulk operation with a plan for each {@linkplain #pass pass}. */
@@ -120,6 +130,7 @@ final class BulkOperations {
             }
             leftInFlight += result.passedOver();
             cursor = result.cursor();
+            progress.onRange(cursor.lastMessage());
         }
         return leftInFlight;
     }

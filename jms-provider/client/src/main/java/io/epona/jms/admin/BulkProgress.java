@@ -18,6 +18,7 @@ final class BulkProgress {
     private final LongConsumer listener;
     private long count;
     private long inDoubt;
+    private long lastMessage;
 
     /**
      * @param limit {@link Long#MAX_VALUE} for none
@@ -49,6 +50,15 @@ final class BulkProgress {
     void onHandled(long messages) {
         count += messages;
         listener.accept(count);
+    }
+
+    /** Notes where the range of a shard ends. Numbers are arrival times, so the highest serves for all shards. */
+    void onRange(long last) {
+        lastMessage = Math.max(lastMessage, last);
+    }
+
+    long lastMessage() {
+        return lastMessage;
     }
 
     void onResponseLost() {

@@ -116,8 +116,18 @@ public final class DurableSubscriptions {
      *
      * @param selector a message selector; empty for all
      */
-    public MessagesHandled count(String clientId, String name, String selector) throws JMSException {
+    public MessageCount count(String clientId, String name, String selector) throws JMSException {
         return bulk.count(SubscriptionRequests.purge(clientId, name, selector, false));
+    }
+
+    /**
+     * Like {@link #purge}, but keeps the messages that have arrived since a count, and never ends a catch-up.
+     *
+     * @param lastMessage from the result of {@link #count}
+     */
+    public MessagesHandled purgeUpTo(String clientId, String name, String selector, long limit, long lastMessage)
+            throws JMSException {
+        return bulk.purgeUpTo(SubscriptionRequests.purge(clientId, name, selector, false), limit, lastMessage);
     }
 
     /**

@@ -372,8 +372,17 @@ public final class EponaAdmin implements AutoCloseable {
      *
      * @param selector a message selector; empty for all
      */
-    public MessagesHandled count(String queue, String selector) throws JMSException {
+    public MessageCount count(String queue, String selector) throws JMSException {
         return bulk.count(MessageRequests.purge(queue, selector, false));
+    }
+
+    /**
+     * Like {@link #purge}, but keeps the messages that have arrived since a count.
+     *
+     * @param lastMessage from the result of {@link #count}
+     */
+    public MessagesHandled purgeUpTo(String queue, String selector, long limit, long lastMessage) throws JMSException {
+        return bulk.purgeUpTo(MessageRequests.purge(queue, selector, false), limit, lastMessage);
     }
 
     /**

@@ -68,8 +68,8 @@ final class MessageMove {
         long remaining = 0;
         try {
             for (String selector : stopped) {
-                MessagesHandled left = admin.count(queue, selector);
-                remaining += left.count() + left.leftInFlight();
+                MessageCount left = admin.count(queue, selector);
+                remaining += left.messages() + left.inFlight();
             }
         } catch (JMSException e) {
             // The caller must still learn why the move has stopped, and how far it has got.

@@ -95,7 +95,8 @@ public final class ConsoleRoutes {
         routes.add(new HttpRoute(GET, "/api/messages", messages::list, HttpRouteCategory.BROWSE));
         routes.add(
                 HttpRoute.post("/api/messages/replay", messages::replay, "queue", "from", "to", "selector", "target"));
-        routes.add(HttpRoute.post("/api/messages/purge", messages::purge, "queue", "selector", "id", "limit"));
+        routes.add(HttpRoute.post(
+                "/api/messages/purge", messages::purge, "queue", "selector", "id", "limit", "lastMessage"));
         routes.add(new HttpRoute(GET, "/api/messages/count", messages::count, HttpRouteCategory.BROWSE));
         routes.add(HttpRoute.post("/api/messages/move", messages::move, "queue", "target", "selector", "id"));
         routes.add(HttpRoute.post("/api/messages/return", messages::sendBack, "queue", "selector", "id")
@@ -143,7 +144,14 @@ public final class ConsoleRoutes {
                 new HttpRoute(
                         GET, "/api/subscriptions/messages", messages::listOfSubscription, HttpRouteCategory.BROWSE),
                 HttpRoute.post(
-                        "/api/subscriptions/purge", api::purge, "subscription", "clientId", "selector", "id", "limit"),
+                        "/api/subscriptions/purge",
+                        api::purge,
+                        "subscription",
+                        "clientId",
+                        "selector",
+                        "id",
+                        "limit",
+                        "lastMessage"),
                 new HttpRoute(GET, "/api/subscriptions/count", api::count, HttpRouteCategory.BROWSE),
                 HttpRoute.post("/api/subscriptions/unsubscribe", api::unsubscribe, "subscription", "clientId"),
                 HttpRoute.post("/api/subscriptions/delete", api::delete, "subscription", "clientId", "force"));

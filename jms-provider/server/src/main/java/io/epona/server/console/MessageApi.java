@@ -1,6 +1,7 @@
 package io.epona.server.console;
 
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.MessageCount;
 import io.epona.jms.admin.MessagesHandled;
 import io.epona.jms.admin.Replay;
 import io.epona.jms.admin.Shards;
@@ -34,6 +35,7 @@ import java.util.Enumeration;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /** The API handlers that browse, count, purge, move and replay a queue's messages, and browse a subscription's. */
@@ -168,7 +170,22 @@ final class MessageApi {
     HttpHandlerResponse purge(HttpHandlerRequest request) throws HttpException, JMSException {
         String queue = DestinationUriParser.queueName(request.require("queue"));
         EponaAdmin admin = request.connection().admin();
-        return handled("purged", admin.purge(queue, selectorOfChange(request), limit(request), _ -> {}));
+        String selector = selectorOfChange(request);
+        OptionalLong last = lastMessage(request);
+        return handled(
+                "purged",
+                last.isPresent()
+                        ? admin.purgeUpTo(queue, selector, limit(request), last.getAsLong())
+                        : admin.purge(queue, selector, limit(request), _ -> {}));
+    }
+
+    /** Where the count has ended to which a purge is limited. */
+    static OptionalLong lastMessage(HttpHandlerRequest request) throws HttpException {
+        String text = request.text("lastMessage", "");
+        if (!text.matches("\\d{0,18}")) {
+            throw new HttpException(HttpException.BAD_REQUEST, "parameter must come from a count: lastMessage=" + text);
+        }
+        return text.isEmpty() ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(text));
     }
 
     /** The most messages that a purge may remove. */
@@ -181,10 +198,11 @@ final class MessageApi {
         return counted(request.connection().admin().count(queue, request.text("selector", "")));
     }
 
-    private record Count(long messages, long inFlight) implements Row {}
+    private record Count(long messages, long inFlight, String lastMessage) implements Row {}
 
-    static HttpHandlerResponse counted(MessagesHandled found) {
-        return HttpHandlerResponse.json(new Count(found.count(), found.leftInFlight()));
+    static HttpHandlerResponse counted(MessageCount found) {
+        return HttpHandlerResponse.json(
+                new Count(found.messages(), found.inFlight(), Long.toString(found.lastMessage())));
     }
 
     HttpHandlerResponse move(HttpHandlerRequest request) throws HttpException, JMSException {

@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /** The API handlers that list, count, purge and delete durable subscriptions. */
@@ -76,9 +77,14 @@ final class SubscriptionApi {
         String name = request.require("subscription");
         String selector = MessageApi.selectorOfChange(request);
         DurableSubscriptions subscriptions = request.connection().admin().durableSubscriptions();
+        String clientId = request.text("clientId", "");
+        long limit = MessageApi.limit(request);
+        OptionalLong last = MessageApi.lastMessage(request);
         return MessageApi.handled(
                 "purged",
-                subscriptions.purge(request.text("clientId", ""), name, selector, MessageApi.limit(request), _ -> {}));
+                last.isPresent()
+                        ? subscriptions.purgeUpTo(clientId, name, selector, limit, last.getAsLong())
+                        : subscriptions.purge(clientId, name, selector, limit, _ -> {}));
     }
 
     HttpHandlerResponse count(HttpHandlerRequest request) throws HttpException, JMSException {

@@ -102,7 +102,7 @@ export function selectionNote({ inFlight }) {
     return `That includes any delayed ones${inFlight > 0 ? `, but not the ${count(inFlight)} in flight` : ""}.`;
 }
 
-/** The button that purges the selected messages. It removes no more than its dialog has counted. */
+/** The button that purges the selected messages. It removes only those that its dialog has counted. */
 export function purgeButton(source, messages, isCatchingUp = () => false) {
     return action("Purge…", async () => {
         const selector = messages.selector();
@@ -112,12 +112,12 @@ export function purgeButton(source, messages, isCatchingUp = () => false) {
             return `nothing to remove: ${selection.phrase}, apart from ${count(selection.inFlight)} in flight`;
         }
         const extent = endsCatchUp ? "The subscription is catching up, and also skips the rest of its history."
-            : "If more arrive meanwhile, only this many are removed, in the order of delivery.";
+            : selection.messages === undefined ? "" : "Messages that arrive from now on stay.";
         if (!await confirmDialog(`Remove ${selection.phrase}? ${selectionNote(selection)} ${extent} This cannot be undone.`, "Remove")) {
             return null;
         }
-        const limit = endsCatchUp ? "" : selection.messages ?? "";
-        const done = await callApi(source.purge, { ...source.key, selector, limit }, "POST");
+        const { messages: limit = "", lastMessage = "" } = endsCatchUp ? {} : selection;
+        const done = await callApi(source.purge, { ...source.key, selector, limit, lastMessage }, "POST");
         const left = await countSelection(source, selector).catch(() => ({}));
         return `${count(done.purged)} removed, ${count(left.inFlight ?? done.leftInFlight)} left in flight`
             + (left.messages > 0 ? `, ${count(left.messages)} matching left` : "");

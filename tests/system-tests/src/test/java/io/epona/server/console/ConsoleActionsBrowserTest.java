@@ -183,10 +183,15 @@ class ConsoleActionsBrowserTest {
         browser.click("Purge…");
         browser.awaitText("Remove 5 messages of queue://orders matching kind = 'old'?");
         look(browser, "purge");
-        send(1, "old", 0);
+        context.createProducer()
+                .setPriority(9)
+                .setProperty("kind", "old")
+                .send(context.createQueue("orders"), "urgent");
+        context.commit();
         browser.click("Remove");
 
         browser.awaitText("5 removed, 0 left in flight, 1 matching left");
+        browser.awaitText("urgent");
         assertEquals(2, admin.queue("orders").messages());
     }
 

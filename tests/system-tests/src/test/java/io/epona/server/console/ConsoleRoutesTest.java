@@ -246,7 +246,8 @@ class ConsoleRoutesTest {
             for (int i = 0; i < 4; i++) {
                 ask(rig, "POST", "/api/messages/send?destination=queue://orders&delayMs=1h");
             }
-            assertEquals(Map.of("messages", 4, "inFlight", 0), ask(rig, "GET", "/api/messages/count?queue=orders"));
+            Map<?, ?> found = ask(rig, "GET", "/api/messages/count?queue=orders");
+            assertEquals(List.of(4, 0), List.of(found.get("messages"), found.get("inFlight")));
             assertEquals(
                     400,
                     rig.ask("POST", "/api/messages/purge?queue=orders&limit=0", null)
@@ -259,6 +260,23 @@ class ConsoleRoutesTest {
 
             assertEquals(503, stopped.statusCode());
             assertTrue(stopped.body().contains("maxMessages=1 atLimit=dropOldest moved=1 remaining=2"), stopped.body());
+        }
+    }
+
+    @Test
+    void shouldKeepTheMessagesOfASubscriptionThatArriveAfterTheCount() throws Exception {
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null).start()) {
+            String desk = "?subscription=desk&clientId=app";
+            ask(rig, "POST", "/api/subscriptions/create" + desk + "&topic=news");
+            ask(rig, "POST", "/api/messages/send?destination=topic://news");
+            Object last = ask(rig, "GET", "/api/subscriptions/count" + desk).get("lastMessage");
+            ask(rig, "POST", "/api/messages/send?destination=topic://news&priority=9");
+
+            Map<?, ?> done = ask(rig, "POST", "/api/subscriptions/purge" + desk + "&lastMessage=" + last);
+
+            assertEquals(1, done.get("purged"));
+            String urgent = "/api/subscriptions/count" + desk + "&selector=JMSPriority=9";
+            assertEquals(1, ask(rig, "GET", urgent).get("messages"));
         }
     }
 

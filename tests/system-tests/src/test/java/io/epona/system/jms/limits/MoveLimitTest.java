@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.MessageCount;
 import io.epona.jms.admin.MessagesHandled;
 import io.epona.system.jms.SmallSegmentsTest;
 import jakarta.jms.JMSContext;
@@ -78,7 +79,7 @@ class MoveLimitTest extends SmallSegmentsTest {
 
         assertEquals(maxMessages, admin.queue("b").messages());
         assertEquals(
-                4 - maxMessages, admin.count("a", "n >= " + (maxMessages - 1)).count());
+                4 - maxMessages, admin.count("a", "n >= " + (maxMessages - 1)).messages());
     }
 
     @Test
@@ -107,8 +108,10 @@ class MoveLimitTest extends SmallSegmentsTest {
         fill("a", 3, 3_600_000);
         context.createConsumer(context.createQueue("a"), "n = 1000").receive(TIMEOUT_MS);
 
-        assertEquals(new MessagesHandled(2_500, 1), admin.count("a", "n > 0"));
+        MessageCount found = admin.count("a", "n > 0");
 
+        assertEquals(2_500, found.messages());
+        assertEquals(1, found.inFlight());
         assertEquals(2_503, admin.queue("a").messages());
         assertEquals(new MessagesHandled(2_500, 1), admin.purge("a", "n > 0", EponaAdmin.NO_LIMIT, _ -> {}));
     }
