@@ -484,7 +484,7 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
         private final SetupFlyweight setup = new SetupFlyweight();
         private final RttMeasurementFlyweight roundTrip = new RttMeasurementFlyweight();
 
-        /** What {@link #isValidFrame} has overwritten. */
+        /** The frame type that {@link #isValidFrame} has overwritten. */
         private int firstType;
 
         private int logPortIndex = -1;

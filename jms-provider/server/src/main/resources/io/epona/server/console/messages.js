@@ -97,7 +97,7 @@ export async function countSelection(source, selector) {
     return { ...found, phrase: `${amount} of ${source.name}${matching}` };
 }
 
-/** What the dialog of a bulk action says about messages that the list does not show, or that the action skips. */
+/** The sentence in the dialog of a bulk action about messages that the list does not show, or that the action skips. */
 export function selectionNote({ inFlight }) {
     return `That includes any delayed ones${inFlight > 0 ? `, but not the ${count(inFlight)} in flight` : ""}.`;
 }

@@ -39,7 +39,7 @@ export function messageCount(value) {
     return `${count(value)} ${value === 1 ? "message" : "messages"}`;
 }
 
-/** What a dialog says after a count if its action also takes the messages that arrive while it is open. */
+/** The sentence after a count in a dialog whose action also takes the messages that arrive while it is open. */
 export function laterArrivals() {
     return `The count is from ${time(Date.now())}, and messages that arrive after it are included.`;
 }

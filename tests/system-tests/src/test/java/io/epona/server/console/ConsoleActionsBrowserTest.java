@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the console's lists and actions say, against what the broker has. Screenshots are in {@code target/console}. */
+/** Compares the console's lists and results with what the broker has. Screenshots are in {@code target/console}. */
 @Full
 class ConsoleActionsBrowserTest {
     private static final long TIMEOUT_MS = 30_000;
