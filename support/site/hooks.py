@@ -56,12 +56,13 @@ def with_section_per_code(markdown: str) -> str:
 
 
 def link_javadoc(artifact: str, site: Path) -> str:
-    """Unpacks an artifact's Javadoc into the site and returns a link to it, or only its name if none is built."""
+    """Unpacks an artifact's Javadoc into the site and returns a link to it, or only its name if it has no pages."""
     for module in ("*", "*/*"):
         for jar in ROOT.glob(f"{module}/target/{artifact}-[0-9]*-javadoc.jar"):
             with zipfile.ZipFile(jar) as archive:
-                archive.extractall(site / "javadoc" / artifact)
-            return f'<a href="../javadoc/{artifact}/index.html"><code>{artifact}</code></a>'
+                if "index.html" in archive.namelist():
+                    archive.extractall(site / "javadoc" / artifact)
+                    return f'<a href="../javadoc/{artifact}/index.html"><code>{artifact}</code></a>'
     return f"`{artifact}`"
 
 
