@@ -76,10 +76,15 @@ final class LogFanOut {
             this.registrationId = registrationId;
         }
 
-        /** @param length 0 for a heartbeat */
+        /**
+         * A request to retransmit may arrive after the report that its gap is filled. The duplicates would take the
+         * room of the window, which has moved on.
+         *
+         * @param length 0 for a heartbeat
+         */
         boolean accepts(long position, int length) {
             return !hasWindow
-                    || position < sentPosition
+                    || position < sentPosition && position + length > consumedPosition
                     || position == sentPosition && (length == 0 || position + length <= limitPosition);
         }
     }

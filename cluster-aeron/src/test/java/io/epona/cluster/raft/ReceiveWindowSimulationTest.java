@@ -10,6 +10,8 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One follower has small socket buffers, and the other has large ones. */
 @Extended
@@ -18,23 +20,13 @@ class ReceiveWindowSimulationTest {
 
     private final RaftSimulation simulation = new RaftSimulation(2, EnumSet.allOf(Correction.class));
 
-    /**
-     * The bursts cross the end of a term buffer. This seed's network hardly reorders: no window limits the duplicates
-     * that a follower requests when one batch overtakes another.
-     */
-    @Test
-    void shouldNeitherOverflowNorWaitForAFollowerThatPauses() throws Exception {
-        new RaftSimulation(4, EnumSet.allOf(Correction.class)).run(3, 1_000, cluster -> {
+    /** The bursts cross the end of a term buffer. With these seeds, batches overtake others and are requested again. */
+    @ParameterizedTest
+    @ValueSource(longs = {2, 3})
+    void shouldNeitherOverflowNorWaitForAFollowerThatPauses(long seed) throws Exception {
+        new RaftSimulation(seed, EnumSet.allOf(Correction.class)).run(3, 1_000, cluster -> {
             pauseDuringBursts(cluster);
             assertEquals(0, cluster.network().overflowCount());
-            return 0;
-        });
-    }
-
-    @Test
-    void shouldKeepAFollowerThatPausesOnTheLiveStreamWhenBatchesAreReordered() throws Exception {
-        simulation.run(3, 1_000, cluster -> {
-            pauseDuringBursts(cluster);
             return 0;
         });
     }
