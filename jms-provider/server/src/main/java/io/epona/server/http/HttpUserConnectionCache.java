@@ -73,7 +73,8 @@ final class HttpUserConnectionCache implements AutoCloseable {
      * @param isRouting whether the login connects to all shards
      */
     HttpUserBrokerConnection acquire(String header, HttpPeer peer, boolean isRouting) throws HttpException {
-        String options = "?resumeForever=0&resumeTimeoutMs=1000&shardRouting=" + (isRouting ? "1" + shardTrust : "0");
+        String options = "?resumeForever=0&resumeTimeoutMs=1000&sendTimeoutMs=" + SEND_TIMEOUT_MS + "&shardRouting="
+                + (isRouting ? "1" + shardTrust : "0");
         String credentials = header == null ? "" : header;
         if (credentials.isEmpty() && !peer.certificateNames().isEmpty()) {
             return acquire(List.of(peer, options), () -> connect(peer, options));
@@ -194,7 +195,7 @@ final class HttpUserConnectionCache implements AutoCloseable {
         ScheduledExecutorService timer = sessionTimer(
                 users -> credentials.isAnonymous() ? null : fromDirectory.orElse(users.user(credentials.user())));
         try {
-            String uri = "vm://" + vmName + "/" + address + options + "&sendTimeoutMs=" + SEND_TIMEOUT_MS;
+            String uri = "vm://" + vmName + "/" + address + options;
             HttpUserBrokerConnection connection =
                     new HttpUserBrokerConnection(uri, credentials.user(), credentials.password(), timer);
             throttle.onSuccess(address, credentials.user());
