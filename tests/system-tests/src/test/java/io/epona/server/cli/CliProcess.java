@@ -8,6 +8,7 @@ import io.epona.testing.TestLogFailureDetector;
 import io.epona.testing.production.ProductionConditions;
 import io.epona.testing.production.SmallDisk;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -77,6 +78,17 @@ public final class CliProcess implements AutoCloseable {
     /** With these options alone, not those of {@link QuickJvm}. */
     public static CliProcess startJvm(List<String> options, String mainClass, String... arguments) throws IOException {
         return new CliProcess(jvm(options, mainClass, arguments));
+    }
+
+    /**
+     * The server's jar, whose manifest names the product's other jars. A process with a small heap needs it for
+     * {@code -cp}, since the directories of the tests' hundred jars take 4 MiB.
+     */
+    public static String productClassPath() throws IOException {
+        try (DirectoryStream<Path> jars =
+                Files.newDirectoryStream(Path.of("../../jms-provider/server/target"), "epona-server-*[0-9T].jar")) {
+            return jars.iterator().next().toRealPath().toString();
+        }
     }
 
     public static CliProcess startWithVariable(String name, String value, String... arguments) throws IOException {

@@ -16,7 +16,6 @@ import jakarta.jms.JMSProducer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -159,19 +158,10 @@ class SmallHeapToolsSystemTest {
         }
     }
 
-    /** Its manifest names the product's other jars. */
-    private static Path serverJar() throws IOException {
-        try (DirectoryStream<Path> jars =
-                Files.newDirectoryStream(Path.of("../../jms-provider/server/target"), "epona-server-*[0-9T].jar")) {
-            return jars.iterator().next().toRealPath();
-        }
-    }
-
     private static void assertResult(int exitCode, String text, Object... arguments) throws Exception {
         List<String> options = List.of(
-                // The directories of the tests' hundred jars would fill a third of the heap.
                 "-cp",
-                serverJar().toString(),
+                CliProcess.productClassPath(),
                 "-Xmx" + HEAP + "m",
                 "-XX:MaxDirectMemorySize=" + (HEAP + 2) + "m",
                 "-XX:+UseSerialGC",

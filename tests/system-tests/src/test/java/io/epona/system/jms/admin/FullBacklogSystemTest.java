@@ -69,7 +69,13 @@ class FullBacklogSystemTest {
         Path config =
                 Files.writeString(directory.resolve("epona.conf"), isPaged ? "" : "limits.queueCache=" + (1L << 40));
         broker = CliProcess.startJvm(
-                List.of("-Xmx" + HEAP, "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=1"),
+                List.of(
+                        "-cp",
+                        CliProcess.productClassPath(),
+                        "-Xmx" + HEAP,
+                        "-XX:+UseSerialGC",
+                        "-XX:+ExitOnOutOfMemoryError",
+                        "-XX:TieredStopAtLevel=1"),
                 EponaCli.class.getName(),
                 "run",
                 "--config",
