@@ -50,7 +50,12 @@ public enum UriOption {
             "`true`: `XAResource.start` does not wait for the broker, and `prepare` or `commit` reports a rollback"
                     + " instead"),
     /** Heartbeat interval. */
-    HEARTBEAT_MS("heartbeatMs", 10_000, 100, 600_000, "idle time after which a heartbeat is sent"),
+    HEARTBEAT_MS(
+            "heartbeatMs",
+            10_000,
+            100,
+            600_000,
+            "idle time after which a heartbeat is sent; a cluster lowers it to 1000"),
     /** The limit of a growing prefetch window. */
     MAX_PREFETCH_MESSAGES(
             "maxPrefetchMessages",

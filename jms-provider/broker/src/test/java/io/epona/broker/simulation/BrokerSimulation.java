@@ -36,7 +36,7 @@ final class BrokerSimulation implements FaultDriver {
     /** The broker checks its wall clock every second. */
     static final long CLOCK_CHECK_MS = 1_100;
 
-    /** The bound in tuning.md, with the allowance for many destinations. */
+    /** How many segments the journal may keep beyond its live data, with an allowance for many destinations. */
     private static final int SPARE_SEGMENTS = 12;
 
     /** Size of the records of the largest fan-out. */

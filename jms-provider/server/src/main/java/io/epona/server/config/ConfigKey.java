@@ -405,7 +405,8 @@ public enum ConfigKey {
             "cluster.mtu",
             "0",
             ConfigValueRule.multiple(0, 8_192, 32, "bytes"),
-            "maximum frame size between nodes, fixed when the cluster is created; 0: 1408, or up to 65408 on loopback"),
+            "maximum frame size between nodes, at least 512, fixed when the cluster is created; 0: 1408, or up to"
+                    + " 65408 on loopback"),
     /** Bind address. */
     CLUSTER_BIND_ADDRESS(
             "cluster.bindAddress",
