@@ -101,6 +101,6 @@ final class FindMaxRateCommand implements Callable<Integer> {
                 NumberFormat.rate(result.throughput().sentPerS()),
                 NumberFormat.ms(bounded(result).p50Ns()),
                 NumberFormat.ms(bounded(result).p99Ns()),
-                isGood || !result.isQuotable() ? result.caveat() : "TOO SLOW");
+                isGood || !result.caveat().isEmpty() ? result.caveat() : "TOO SLOW");
     }
 }

@@ -55,10 +55,10 @@ public record BenchmarkResult(
 
     /** Whether the figures may be quoted. */
     public boolean isQuotable() {
-        return caveat().isEmpty();
+        return caveat().isEmpty() && !warmUp.isCutShort();
     }
 
-    /** A short table label for why the figures must not be quoted; empty if they may. */
+    /** A short table label for what went wrong in the measurement after its warm-up; empty if nothing did. */
     public String caveat() {
         if (!deliveryCheck.isGood()) {
             return "NOT VERIFIED";

@@ -82,6 +82,16 @@ class BenchmarkResultTest {
     }
 
     @Test
+    void shouldNotQuoteARunThatWasNotSteady() {
+        Map<String, Object> fields = SampleResults.of("cold", 10, 1).toMap();
+        fields.put("warmUp", Map.of("seconds", 60.0, "cutShort", true));
+
+        BenchmarkResult result = BenchmarkResult.of(new JsonFieldReader("cold.json", fields));
+
+        assertEquals(false, result.toMap().get("quotable"));
+    }
+
+    @Test
     void shouldDescribeTheError() {
         DeliveryCheckResult bad = new DeliveryCheckResult(
                 10, 0, 9, 1, 0, 0, 0, 0, 0, 0, List.of("lost: producer=0 sequence=3"), List.of("x"));
