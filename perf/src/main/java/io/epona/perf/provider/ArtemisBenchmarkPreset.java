@@ -20,6 +20,8 @@ final class ArtemisBenchmarkPreset implements ProviderPreset {
     /** The log code with which a backup reports that it is in sync with the primary. */
     private static final String IN_SYNC = "AMQ221024";
 
+    private static final String VERSION = "2.58.0";
+
     /** The options that {@code artemis create} writes to artemis.profile. */
     private static final List<String> JVM = List.of(
             "-XX:AutoBoxCacheMax=20000",
@@ -44,28 +46,26 @@ final class ArtemisBenchmarkPreset implements ProviderPreset {
     /** The journal configuration. */
     enum Variant {
         /** The generated defaults: NIO, with a buffer timeout calibrated to the disk. */
-        CREATED("artemis", "NIO", "1", "2.56.0"),
+        CREATED("artemis", "NIO", "1"),
         /** NIO with an immediate buffer flush; the fastest variant on the reference machine. */
-        BEST("artemis-best", "NIO", "1", "2.56.0"),
+        BEST("artemis-best", "NIO", "1"),
         /** The generated defaults where libaio is installed. */
-        AIO("artemis-aio", "ASYNCIO", "4096", "2.56.0"),
+        AIO("artemis-aio", "ASYNCIO", "4096"),
         /** libaio with an immediate buffer flush. */
-        AIO_BEST("artemis-aio-best", "ASYNCIO", "4096", "2.56.0"),
+        AIO_BEST("artemis-aio-best", "ASYNCIO", "4096"),
         /** As {@link #BEST}, with an acceptor for AMQP instead of its own protocol. */
-        AMQP("artemis-amqp", "NIO", "1", "2.57.0"),
+        AMQP("artemis-amqp", "NIO", "1"),
         /** As {@link #BEST}, with synchronous replication to a backup. */
-        REPLICATED("artemis-replicated", "NIO", "1", "2.57.0");
+        REPLICATED("artemis-replicated", "NIO", "1");
 
         private final String label;
         private final String journal;
         private final String maxIo;
-        private final String version;
 
-        Variant(String label, String journal, String maxIo, String version) {
+        Variant(String label, String journal, String maxIo) {
             this.label = label;
             this.journal = journal;
             this.maxIo = maxIo;
-            this.version = version;
         }
 
         private boolean isImmediate() {
@@ -98,8 +98,8 @@ final class ArtemisBenchmarkPreset implements ProviderPreset {
     public String description() {
         String timeout =
                 variant.isImmediate() ? "buffer timeout 1 µs" : "buffer timeout calibrated as by `artemis create`";
-        return "ActiveMQ Artemis " + variant.version + " with generated settings: journal " + variant.journal
-                + ", datasync, " + timeout + (isReplicated() ? ", with a replicating backup" : "");
+        return "ActiveMQ Artemis " + VERSION + " with generated settings: journal " + variant.journal + ", datasync, "
+                + timeout + (isReplicated() ? ", with a replicating backup" : "");
     }
 
     @Override
@@ -111,11 +111,11 @@ final class ArtemisBenchmarkPreset implements ProviderPreset {
     public List<Path> jars() throws ProviderException {
         boolean isAmqp = variant == Variant.AMQP;
         return new MavenArtifactDownloader(
-                        (isAmqp ? "artemis-amqp-" : "artemis-") + variant.version,
+                        (isAmqp ? "artemis-amqp-" : "artemis-") + VERSION,
                         List.of(
-                                "org.apache.artemis:artemis-jakarta-server:" + variant.version,
+                                "org.apache.artemis:artemis-jakarta-server:" + VERSION,
                                 "org.apache.artemis:artemis-" + (isAmqp ? "amqp-protocol:" : "jakarta-client:")
-                                        + variant.version,
+                                        + VERSION,
                                 "org.slf4j:slf4j-simple:2.0.17"))
                 .files();
     }
