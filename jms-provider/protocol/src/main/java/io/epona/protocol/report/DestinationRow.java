@@ -47,7 +47,7 @@ public record DestinationRow(
         @Metric(name = "redelivered_messages_total", help = "Redeliveries")
         long redelivered,
 
-        @Metric(name = "dead_lettered_messages_total", help = "Messages dead-lettered after too many delivery attempts")
+        @Metric(name = "dead_lettered_messages_total", help = "Messages that were rejected or delivered too often")
         long deadLettered,
 
         @Metric(name = "expired_messages_total", help = "Expired messages")
