@@ -114,7 +114,9 @@ final class RaftScenario {
         SimulatedNode second = await(node -> node != first && node.election() == ElectionState.LEADER_REPLAY);
         isolate(second);
         int confirmed = cluster.invariants().confirmedCount();
-        await(() -> cluster.invariants().confirmedCount() > confirmed);
+        // With the correction, the third node knows the second term, and the first does not win.
+        await(() -> first.election() == ElectionState.LEADER_REPLAY
+                || cluster.invariants().confirmedCount() > confirmed);
         isolate(first);
         runTimeouts(6);
     }

@@ -88,9 +88,9 @@ class RaftSimulationTest {
         RaftSimulation simulation =
                 new RaftSimulation(RaftScenario.seedOf(correction), EnumSet.complementOf(EnumSet.of(correction)));
         String harm = switch (correction) {
-            case OWN_TERM_ACKNOWLEDGEMENTS, TERM_BOUNDARIES, DELAYED_ANNOUNCEMENTS ->
+            case OWN_TERM_ACKNOWLEDGEMENTS, TERM_BEFORE_ACKNOWLEDGEMENT, TERM_BOUNDARIES, DELAYED_ANNOUNCEMENTS ->
                 "no quorum holds a confirmed batch";
-            case TERM_CHECK, TERM_BEFORE_ACKNOWLEDGEMENT, MONOTONIC_LOG_TERM ->
+            case TERM_CHECK, MONOTONIC_LOG_TERM ->
                 "NodeResyncRequiredException: leader lacks entries that this node has seen committed";
             case ELECTION_TIMEOUTS, QUORUM_DURING_SNAPSHOT, MAJORITY_VOTE, ADAPTIVE_BALLOTS ->
                 "cluster does not reach the scenario's next step";
