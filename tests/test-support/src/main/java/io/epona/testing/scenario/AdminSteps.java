@@ -90,6 +90,14 @@ final class AdminSteps {
         if (destination.isPattern()) {
             changes.replaceAll((key, value) -> PER_TOPIC_KEYS.contains(key) ? null : value);
         }
+        if (!destination.isTopic() && destination.name().endsWith("#")) {
+            // The permissions take a source such as DLQ.# for all that it matches, and the consumer may not read some
+            // of those. It would need a rule that names each of these queues.
+            List<String> ordinary = trial.features.queues().stream()
+                    .map(ModelDestinationName::name)
+                    .toList();
+            changes.replaceAll((key, value) -> value != null && ordinary.contains(value) ? null : value);
+        }
         if (trial.model.history().wouldRestrictOpenArrival(destination, changes)) {
             return;
         }
