@@ -66,7 +66,7 @@ class BenchmarkResultTest {
 
         assertFalse(missed.isQuotable());
         assertEquals("MISSED RATE", missed.caveat());
-        assertTrue(SampleResults.of("good", 10, 1).isQuotable());
+        assertEquals("", SampleResults.of("good", 10, 1).caveat());
     }
 
     @ParameterizedTest
@@ -81,14 +81,15 @@ class BenchmarkResultTest {
         assertEquals(false, result.toMap().get("quotable"));
     }
 
-    @Test
-    void shouldNotQuoteARunThatWasNotSteady() {
-        Map<String, Object> fields = SampleResults.of("cold", 10, 1).toMap();
-        fields.put("warmUp", Map.of("seconds", 60.0, "cutShort", true));
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldQuoteARunOnlyIfItWasSteady(boolean isSteady) {
+        Map<String, Object> fields = SampleResults.of("run", 10, 1).toMap();
+        fields.put("warmUp", Map.of("seconds", 60.0, "cutShort", !isSteady));
 
-        BenchmarkResult result = BenchmarkResult.of(new JsonFieldReader("cold.json", fields));
+        BenchmarkResult result = BenchmarkResult.of(new JsonFieldReader("run.json", fields));
 
-        assertEquals(false, result.toMap().get("quotable"));
+        assertEquals(isSteady, result.toMap().get("quotable"));
     }
 
     @Test
