@@ -134,10 +134,13 @@ public final class BrokerConnection implements SendingClient {
         return browseBytes;
     }
 
-    /** An early session starts with credit, so a client could evade a send rate by opening many. */
+    /**
+     * An early session starts with credit, so a client could evade a send rate by opening many. The last places are kept
+     * for the opens that a client awaits while its permits are on their way.
+     */
     private boolean admitInAdvance() {
         return !isGateway()
-                && sessions.size() + permits.count() < CoreSettings.MAX_PER_CONNECTION
+                && sessions.size() + permits.count() < CoreSettings.MAX_PER_CONNECTION - SessionPermits.LIMIT
                 && !quotas().isLimited(Quota.SEND_RATE)
                 && totals.admitInAdvance(ObjectSizeEstimates.SESSION);
     }
@@ -438,7 +441,7 @@ public final class BrokerConnection implements SendingClient {
      */
     private void checkSessionCount(int number) throws RequestRejectedException {
         boolean isAwaited = !isResuming && !(isGateway() && number == GatewayClient.CONSUMER_SESSION);
-        if (isAwaited && sessions.size() >= CoreSettings.MAX_PER_CONNECTION) {
+        if (isAwaited && sessions.size() + permits.count() >= CoreSettings.MAX_PER_CONNECTION) {
             throw new RequestRejectedException(
                     ErrorCode.RESOURCES_EXHAUSTED,
                     "too many sessions on the connection, close some: limit=" + CoreSettings.MAX_PER_CONNECTION);

@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
  * heap budget. Event loop only.
  */
 public final class SessionPermits {
-    private static final int LIMIT = 16;
+    static final int LIMIT = 16;
 
     private final BooleanSupplier admission;
     private int count;

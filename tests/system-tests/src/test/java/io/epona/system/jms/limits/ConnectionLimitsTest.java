@@ -9,9 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.BrokerBuilder;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.settings.Budgets;
+import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.protocol.Durability;
 import io.epona.system.jms.JmsTest;
+import io.epona.system.proxy.SlowLink;
 import io.epona.testing.Extended;
 import io.epona.testing.Full;
 import jakarta.jms.Connection;
@@ -21,6 +23,7 @@ import jakarta.jms.MessageProducer;
 import jakarta.jms.Queue;
 import jakarta.jms.ResourceAllocationException;
 import jakarta.jms.Session;
+import java.net.URI;
 import java.util.Collections;
 import java.util.Enumeration;
 import org.junit.jupiter.api.Test;
@@ -67,9 +70,12 @@ class ConnectionLimitsTest extends JmsTest {
         }
     }
 
+    /** On a slow link, the client waits for an open while permits for further ones are on their way to it. */
     @Test
     void shouldRefuseOneSessionTooMany() throws Exception {
-        try (Connection connection = connect()) {
+        try (SlowLink link = new SlowLink(URI.create(uri()).getPort(), 1_000_000);
+                Connection connection =
+                        new EponaConnectionFactory("epona://127.0.0.1:" + link.port()).createConnection()) {
             Session first = connection.createSession();
             for (int i = 1; i < LIMIT; i++) {
                 connection.createSession();
