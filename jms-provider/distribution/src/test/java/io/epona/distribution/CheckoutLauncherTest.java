@@ -63,9 +63,13 @@ class CheckoutLauncherTest {
 
     /** @param preparation shell commands that run first, in the launcher's process */
     private String build(String preparation) throws Exception {
+        return launch(preparation, "help");
+    }
+
+    private String launch(String preparation, String arguments) throws Exception {
         Map<String, String> path = Map.of("PATH", checkout.resolve("bin") + File.pathSeparator + System.getenv("PATH"));
         try (ShellCommand command =
-                ShellCommand.start(checkout, path, "sh", "-ec", preparation + "\nexec sh epona help")) {
+                ShellCommand.start(checkout, path, "sh", "-ec", preparation + "\nexec sh epona " + arguments)) {
             assertEquals(1, command.exitCode());
             return String.join("\n", command.err());
         }
@@ -177,5 +181,23 @@ class CheckoutLauncherTest {
                 """);
 
         assertTrue(output.matches(".* -cp [^:\\n]*/epona-server-1.jar:[^:]*/epona-broker-1.jar .* help"), output);
+    }
+
+    @Test
+    void shouldStartTheHarnessFromItsJarWithTheOptionsOfACommand() throws Exception {
+        install("java", "#!/bin/sh\necho \"$@\" >&2\nexit 1\n");
+
+        String output = launch("""
+                cp bin/java bin/javac; echo 'JAVA_VERSION="25"' >release; JAVA_HOME=$PWD
+                export EPONA_JAVA_OPTS=-javaagent:broker.jar EPONA_CLI_JAVA_OPTS=-Dcommand
+                server=jms-provider/server/target
+                mkdir -p target $server/lib perf/target/lib
+                touch $server/lib/epona-broker-1.jar jms-provider/distribution/src/main/launcher/jvm.options
+                touch $server/epona-server-1.jar perf/target/epona-perf-1.jar perf/target/epona-perf-1-sources.jar
+                touch target/epona-perf.stamp
+                """, "perf providers");
+
+        assertTrue(output.matches(".* -Dcommand .* -cp [^:\\n]*/epona-perf-1.jar:[^:]*/lib/\\* .* providers"), output);
+        assertFalse(output.contains("agent"), output);
     }
 }
