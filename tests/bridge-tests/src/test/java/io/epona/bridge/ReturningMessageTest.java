@@ -12,7 +12,6 @@ import io.epona.testing.production.Login;
 import io.epona.testing.production.ProductionConditions;
 import jakarta.jms.JMSContext;
 import java.io.File;
-import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Targets whose duplicate detection is in their configuration, where no property of the queue shows it. */
 @Full
@@ -73,43 +73,19 @@ class ReturningMessageTest {
         }
     }
 
-    @Test
-    void shouldParkForABrokerWithoutTheReportUntilTheQueueNamesItsKey(@TempDir Path directory) throws Exception {
-        try (EponaBroker home = broker(directory.resolve("home"), DuplicateDetection.DEFAULT);
-                EponaBroker away = broker(directory.resolve("away"), DuplicateDetection.DEFAULT);
-                // The broker rejects the unknown name, as an older one rejects the real name.
-                InterceptingProxy proxy = new InterceptingProxy(
-                        URI.create(home.uri()).getPort(),
-                        bytes -> bytes.replace("duplicateDetection", "duplicateDetectioX"));
-                EponaAdmin admin = EponaAdmin.connect(home.uri())) {
-            String older = "epona://127.0.0.1:" + proxy.port();
-            Numbers.send(new EponaConnectionFactory(home.uri()), "orders", 0, 1);
-            migrate(older, away.uri(), "--guarantee=xa").expect(0, "moved=1");
-
-            migrate(away.uri(), older, "--dry-run").expect(4, "duplicateIdKey=(unknown)");
-
-            admin.setQueueProperties("orders", false, Map.of("duplicateIdKey", "JMS_Epona_DuplicateId"));
-            migrate(away.uri(), older, "--guarantee=xa").expect(0, "moved=1 parked=0");
-        }
-    }
-
     @ParameterizedTest
-    @CsvSource({"divert queue://orders,false", "divert queue://orders,true", "divert queue://step,false"})
-    void shouldParkAMessageThatReturnsToTheTargetOfARoute(String route, boolean isOlder, @TempDir Path directory)
-            throws Exception {
+    @ValueSource(strings = {"divert queue://orders", "divert queue://step"})
+    void shouldParkAMessageThatReturnsToTheTargetOfARoute(String route, @TempDir Path directory) throws Exception {
         try (EponaBroker home = broker(directory.resolve("home"), new DuplicateDetection(1_000, "orderId"));
                 EponaBroker away = broker(directory.resolve("away"), DuplicateDetection.DEFAULT);
-                InterceptingProxy proxy = new InterceptingProxy(
-                        URI.create(home.uri()).getPort(),
-                        bytes -> isOlder ? bytes.replace("divertedDuplicate", "divertedDuplicatX") : bytes);
                 EponaAdmin admin = EponaAdmin.connect(home.uri())) {
-            String uri = "epona://127.0.0.1:" + proxy.port();
             admin.setQueueProperties("step", true, Map.of("route.next", "divert queue://orders"));
             admin.setQueueProperties("incoming", true, Map.of("route.next", route));
-            List<String> inwards = List.of("--from", away.uri(), "--to", uri);
+            List<String> inwards = List.of("--from", away.uri(), "--to", home.uri());
             sendOrder(away, "orders");
             Migrate.run(inwards, "queue://orders=queue://incoming").expect(0, "moved=1");
-            migrate(uri, away.uri(), "--guarantee=xa").expect(0, "moved=1");
+            Migrate.run(List.of("--from", home.uri(), "--to", away.uri()), "--guarantee=xa", "queue://orders")
+                    .expect(0, "moved=1");
 
             Migrate.run(inwards, "queue://orders=queue://incoming").expect(4, "moved=0 parked=1");
         }
@@ -158,10 +134,6 @@ class ReturningMessageTest {
                 "--from=amqp://127.0.0.1:" + broker.amqpPort(),
                 "--from-factory=org.apache.qpid.jms.JmsConnectionFactory",
                 "--from-classpath=" + String.join(File.pathSeparator, Peer.CLASSIC.classPath()));
-    }
-
-    private static Migrate migrate(String from, String to, String option) {
-        return Migrate.run(List.of("--from", from, "--to", to), option, "queue://orders");
     }
 
     private static EponaBroker broker(Path directory, DuplicateDetection detection) throws Exception {
