@@ -135,8 +135,8 @@ public final class BrokerConnection implements SendingClient {
     }
 
     /**
-     * An early session starts with credit, so a client could evade a send rate by opening many. The last places are kept
-     * for the opens that a client awaits while its permits are on their way.
+     * An early session starts with credit, so a client could evade a send rate by opening many. The last places are
+     * kept for the opens that a client awaits while its permits are on their way.
      */
     private boolean admitInAdvance() {
         return !isGateway()
