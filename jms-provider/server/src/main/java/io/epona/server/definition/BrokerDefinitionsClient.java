@@ -24,6 +24,8 @@ import jakarta.jms.JMSException;
 import jakarta.jms.JMSSecurityException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -127,6 +129,18 @@ public final class BrokerDefinitionsClient implements AutoCloseable {
             }
         }
         return problems;
+    }
+
+    /** Describes each schedule that the plan replaces although it has due messages to send, which would be lost. */
+    List<String> findOverdueSchedules(DefinitionsPlan plan) throws JMSException {
+        Set<String> replaced = plan.changed(ScheduleDefinition.class).stream()
+                .map(ScheduleDefinition::name)
+                .collect(Collectors.toSet());
+        long nowMs = InstantSource.system().millis();
+        return BrokerReports.list(admin, ReportType.SCHEDULES, "").stream()
+                .filter(row -> replaced.contains(row.name()) && row.nextMs() != 0 && row.nextMs() <= nowMs)
+                .map(row -> "schedule=" + row.name() + " due=" + Instant.ofEpochMilli(row.nextMs()))
+                .toList();
     }
 
     private static boolean isWellFormed(Object value) {

@@ -76,7 +76,11 @@ final class DefinitionsApplyCommand implements Callable<Integer> {
                                 + conflicts + "; correct the file, or use epona subscriptions delete first",
                         null);
             }
-            reject(client.findProblems(plan));
+            reject(client.findProblems(plan), "a change would fail");
+            reject(
+                    client.findOverdueSchedules(plan),
+                    "replacing a schedule would delete its postponed messages; let it catch up, or use epona schedules"
+                            + " delete first");
             if (!isDryRun) {
                 apply(plan, current, client);
             }
@@ -93,11 +97,11 @@ final class DefinitionsApplyCommand implements Callable<Integer> {
         }
     }
 
-    private void reject(List<String> problems) throws CommandFailedException {
+    private void reject(List<String> problems, String reason) throws CommandFailedException {
         if (!problems.isEmpty()) {
             problems.forEach(spec.commandLine().getErr()::println);
             throw new CommandFailedException(
-                    CliExitCode.FAILED, "nothing was changed, a change would fail: problems=" + problems.size(), null);
+                    CliExitCode.FAILED, "nothing was changed, " + reason + ": problems=" + problems.size(), null);
         }
     }
 

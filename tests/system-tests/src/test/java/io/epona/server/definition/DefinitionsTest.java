@@ -1,12 +1,15 @@
 package io.epona.server.definition;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
+import io.epona.demo.ConditionPoller;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.Paused;
 import io.epona.server.cli.CliResult;
 import io.epona.server.shell.BrokerLogin;
 import io.epona.testing.Extended;
@@ -20,6 +23,8 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -162,6 +167,30 @@ class DefinitionsTest {
         assertEquals(FILE, export());
         try (EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
             assertEquals(1, admin.subscriptions("prices.eur").getFirst().messages());
+        }
+    }
+
+    @Test
+    void shouldReplaceAScheduleOnlyAfterItHasSentItsPostponedMessages() throws Exception {
+        // The zone's offset makes the next minute begin in three seconds.
+        ZoneOffset zone = ZoneOffset.ofTotalSeconds(Math.floorMod(-Instant.now().getEpochSecond() - 3, 60));
+        String file = """
+                {"schedules": [{"name": "tick", "cron": "* * * * *", "zone": "%s", "destination": "queue://jobs"}]}
+                """.formatted(zone);
+        String changed = file.replace("* * * * *", "0 3 29 2 *");
+        try (EponaAdmin admin = EponaAdmin.connect(broker.uri());
+                JMSContext context = new EponaConnectionFactory(broker.uri()).createContext()) {
+            admin.createQueue("jobs");
+            admin.pauseQueue("jobs", Paused.SENDERS, "maintenance");
+            assertSays(0, "create=1", apply(file));
+            assertTrue(ConditionPoller.await(() -> apply(changed, "--dry-run").exitCode() == 1, 70_000));
+
+            assertSays(1, "would delete its postponed messages", apply(changed));
+            assertSays(0, "unchanged=1", apply(file));
+
+            admin.resumeQueue("jobs");
+            assertNotNull(context.createConsumer(context.createQueue("jobs")).receive(30_000));
+            assertSays(0, "update=1", apply(changed));
         }
     }
 
