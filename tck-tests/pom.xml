@@ -199,7 +199,7 @@
         <profile>
             <id>artemis</id>
             <properties>
-                <artemis.version>2.56.0</artemis.version>
+                <artemis.version>2.58.0</artemis.version>
                 <epona.testClasses>artemis-classes</epona.testClasses>
             </properties>
             <dependencies>
