@@ -23,7 +23,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
@@ -173,7 +173,8 @@ class DefinitionsTest {
     @Test
     void shouldReplaceAScheduleOnlyAfterItHasSentItsPostponedMessages() throws Exception {
         // The zone's offset makes the next minute begin in three seconds.
-        ZoneOffset zone = ZoneOffset.ofTotalSeconds(Math.floorMod(-Instant.now().getEpochSecond() - 3, 60));
+        ZoneOffset zone = ZoneOffset.ofTotalSeconds(
+                Math.floorMod(-InstantSource.system().instant().getEpochSecond() - 3, 60));
         String file = """
                 {"schedules": [{"name": "tick", "cron": "* * * * *", "zone": "%s", "destination": "queue://jobs"}]}
                 """.formatted(zone);
