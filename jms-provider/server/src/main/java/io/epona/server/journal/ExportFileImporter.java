@@ -29,6 +29,7 @@ final class ExportFileImporter {
     private final ExportFileSurvey survey;
     private final PrintWriter err;
     private final MessageProgressMeter progress;
+    private boolean isSurveyed;
     private MessageImportTarget target;
     /** Null until the import starts to change the target. */
     private ExportFileReader source;
@@ -45,7 +46,8 @@ final class ExportFileImporter {
 
     /** Opens a journal, or connects to a broker. */
     interface TargetFactory {
-        MessageImportTarget open(ExportFile file) throws CommandFailedException, IOException, JMSException;
+        MessageImportTarget open(ExportFileSurvey survey)
+                throws CommandFailedException, InvalidImportException, IOException, JMSException;
     }
 
     ExportFileImporter(ExportFile file, PrintWriter err) throws IOException {
@@ -60,12 +62,13 @@ final class ExportFileImporter {
     void run(TargetFactory targets) throws CommandFailedException, IOException, JMSException {
         try {
             survey.run();
+            isSurveyed = true;
+            survey.warnings().forEach(err::println);
+            target = targets.open(survey);
         } catch (InvalidImportException e) {
             failure = e;
             return;
         }
-        survey.warnings().forEach(err::println);
-        target = targets.open(survey.file());
         InterruptHook interruption = InterruptHook.arm(this::onInterrupt);
         try (MessageImportTarget closed = target) {
             checkRepetition();
@@ -181,7 +184,7 @@ final class ExportFileImporter {
 
     /** The invalid line, or the first whose message is not confirmed. Null if no line is at fault. */
     private Long failedLine() {
-        if (failure == null || failure instanceof LossException || target != null && source == null) {
+        if (failure == null || failure instanceof LossException || isSurveyed && source == null) {
             return null;
         }
         if (source == null) {

@@ -138,8 +138,8 @@ final class JournalImportCommand implements Callable<Integer> {
     private ExportFileImporter.TargetFactory target() throws CommandFailedException, IOException {
         if (importTargetOptions != null && importTargetOptions.directory != null) {
             NewDirectoryCheck.rejectMisread(importTargetOptions.directory);
-            return source -> JournalImportTarget.open(
-                    importTargetOptions.directory, isOnce ? source.digest() : null, InstantSource.system());
+            return survey ->
+                    JournalImportTarget.open(importTargetOptions.directory, survey, isOnce, InstantSource.system());
         }
         RunningBrokerOptions broker =
                 importTargetOptions == null ? new RunningBrokerOptions() : importTargetOptions.broker;
@@ -149,11 +149,11 @@ final class JournalImportCommand implements Callable<Integer> {
                         spec.commandLine(), "missing target: give DIR or --url, or set EPONA_URL"));
         String user = BrokerLoginOptions.user(broker.user, broker.passwordFile);
         BrokerLogin login = BrokerLogin.of(url, user, BrokerLoginOptions.password(user, broker.passwordFile));
-        return source -> new BrokerImportTarget(
+        return survey -> new BrokerImportTarget(
                 login,
                 broker.allowsDifferences,
                 broker.wantsExactTargets,
-                isOnce ? new ImportProgress(login, source.digest()) : null,
+                isOnce ? new ImportProgress(login, survey.file().digest()) : null,
                 InstantSource.system());
     }
 }

@@ -50,9 +50,8 @@ final class JournalImportTarget implements MessageImportTarget {
         this.importer = importer;
     }
 
-    /** @param fileDigest null without {@code --once} */
-    static JournalImportTarget open(Path directory, String fileDigest, InstantSource clock)
-            throws CommandFailedException, IOException {
+    static JournalImportTarget open(Path directory, ExportFileSurvey survey, boolean isOnce, InstantSource clock)
+            throws CommandFailedException, InvalidImportException, IOException {
         Path segments = segmentsOf(directory);
         if (ResyncJournalFile.isOfClusterNode(segments.toAbsolutePath().getParent())) {
             throw new CommandFailedException(
@@ -65,6 +64,11 @@ final class JournalImportTarget implements MessageImportTarget {
         if (unusable.isPresent()) {
             throw new CommandFailedException(CliExitCode.FAILED, unusable.get(), null);
         }
+        if (!FileStatus.exists(segments)) {
+            // A broker would start on the empty journal that a later rejection leaves behind.
+            checkOptions(survey, isOnce, survey.state().shard() != null);
+        }
+        String fileDigest = isOnce ? survey.file().digest() : null;
         try {
             return new JournalImportTarget(OfflineMessageImporter.open(segments, clock.millis()), fileDigest);
         } catch (JournalLockedException e) {
@@ -95,21 +99,25 @@ final class JournalImportTarget implements MessageImportTarget {
         if (survey.lossOrigin().isPresent()) {
             importer.check(survey.lossOrigin().get());
         }
-        if (survey.file().skipsLines() && !state.branches().isEmpty()) {
-            throw new InvalidImportException("--from-line could separate prepared XA branches from their messages;"
-                    + " import the whole file into a new directory, or use --messages-only");
-        }
+        checkOptions(survey, isOnce(), importer.becomesShard(state));
         if (cursors != null) {
-            // The progress of a catch-up is a message number, and the cursors shift those.
-            if (importer.becomesShard(state)
-                    || !state.branches().isEmpty()
-                    || !state.catchUps().isEmpty()) {
-                throw new InvalidImportException(
-                        "--once cannot restore a shard, prepared XA branches or a catch-up; omit it, or use --messages-only");
-            }
             imported = cursors.read();
         }
         rejectConflicts(importer.conflicts(state, survey.firstNumber()), err);
+    }
+
+    private static void checkOptions(ExportFileSurvey survey, boolean isOnce, boolean becomesShard)
+            throws InvalidImportException {
+        boolean hasBranches = !survey.state().branches().isEmpty();
+        if (survey.file().skipsLines() && hasBranches) {
+            throw new InvalidImportException("--from-line could separate prepared XA branches from their messages;"
+                    + " import the whole file into a new directory, or use --messages-only");
+        }
+        // The progress of a catch-up is a message number, and the cursors shift those.
+        if (isOnce && (becomesShard || hasBranches || !survey.state().catchUps().isEmpty())) {
+            throw new InvalidImportException(
+                    "--once cannot restore a shard, prepared XA branches or a catch-up; omit it, or use --messages-only");
+        }
     }
 
     static void rejectConflicts(List<String> conflicts, PrintWriter err) throws InvalidImportException {

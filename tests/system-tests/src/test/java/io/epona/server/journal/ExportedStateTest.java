@@ -148,6 +148,15 @@ class ExportedStateTest {
     }
 
     @Test
+    void shouldCreateNoJournalIfAnOptionCannotRestoreTheBranches() {
+        Path data = target.resolve("data");
+
+        assertSays(1, "nothing was imported: cause=--once cannot", importLines(exported, data.toString(), "--once"));
+
+        assertFalse(Files.exists(data));
+    }
+
+    @Test
     void shouldExportTheSameLinesFromTheImportedJournal() {
         assertSays(0, "ok=true imported=10 leftOut=0", importLines(exported, target.toString()));
 
