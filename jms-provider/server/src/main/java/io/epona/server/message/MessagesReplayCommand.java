@@ -109,7 +109,8 @@ final class MessagesReplayCommand implements Callable<Integer> {
         } else if (isAnew && replay != null) {
             throw usage("--anew and --resume are mutually exclusive: replay=" + replay);
         } else if (from == null && replay == null) {
-            throw usage("--from is missing: source=" + source);
+            throw usage(
+                    "--from is missing: source=" + source + "; to send dead letters back, use epona messages return");
         }
         Instant start = from == null ? Instant.EPOCH : time("--from", from, now);
         Instant end = to == null ? null : time("--to", to, now);

@@ -76,10 +76,11 @@ public final class MessageProgressMeter {
 
     synchronized void show() {
         if (!isFinished && showsRunningCount) {
+            String line = line(System.nanoTime()) + ", still running";
             if (isTerminal) {
-                err.print(CLEAR_LINE + line(System.nanoTime()));
+                err.print(CLEAR_LINE + line);
             } else {
-                err.println(line(System.nanoTime()));
+                err.println(line);
             }
             err.flush();
         }

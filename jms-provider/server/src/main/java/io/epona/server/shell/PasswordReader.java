@@ -24,7 +24,7 @@ public final class PasswordReader {
     public static String ofInput(InputStream input) throws CommandFailedException, IOException {
         // Not closed, because the caller owns standard input.
         TextLineReader lines = new TextLineReader(input, "from=standardInput");
-        return require(lines.next(), "no password on standard input");
+        return require(lines.next(), "no password on standard input; in a script, use --password-file");
     }
 
     /** Prompts for a password without echoing it. */

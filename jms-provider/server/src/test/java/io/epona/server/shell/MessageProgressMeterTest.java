@@ -11,6 +11,20 @@ import org.junit.jupiter.api.Test;
 
 class MessageProgressMeterTest {
     @Test
+    void shouldDistinguishTheRunningCountFromTheTotalInALog() {
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        MessageProgressMeter meter = new MessageProgressMeter(new PrintWriter(log, true, UTF_8), "returned", false);
+
+        meter.show();
+        meter.add(2);
+        meter.finish();
+
+        assertLinesMatch(
+                List.of("returned 0 messages in .*/s, still running", "returned 2 messages in .*/s"),
+                log.toString(UTF_8).lines().toList());
+    }
+
+    @Test
     void shouldLeaveOnlyTheOutputAndOneSummaryOnATerminal() throws IOException {
         ByteArrayOutputStream terminal = new ByteArrayOutputStream();
         MessageProgressMeter meter = new MessageProgressMeter(new PrintWriter(terminal, true, UTF_8), "received", true);
