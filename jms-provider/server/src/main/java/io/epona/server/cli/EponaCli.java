@@ -100,11 +100,15 @@ public final class EponaCli implements StandardStreams.Owner {
         return arguments.length > 0 && arguments[0].equals("run");
     }
 
-    private static int execute(BrokerSignals signals, Map<String, String> environment, String... arguments) {
+    static void setLoggingProperties() {
         // No appender of this process waits for Epona, and a line that is already written survives a kill.
         System.setProperty(AsyncLogger.SYNCHRONOUS_PROPERTY, "true");
         // The layout escapes every line, and would double the backslashes of earlier escapes.
         System.setProperty(AsyncLogger.UNESCAPED_PROPERTY, "true");
+    }
+
+    private static int execute(BrokerSignals signals, Map<String, String> environment, String... arguments) {
+        setLoggingProperties();
         Optional<String> problem = ArgumentEncodingCheck.findProblem(arguments, environment);
         if (problem.isPresent()) {
             System.err.println("epona: " + problem.get());

@@ -25,6 +25,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /**
  * The runs from which the launcher makes its caches. A plain broker, and then a secured one, serve {@link TrainingLoad}
@@ -67,6 +68,9 @@ final class TrainingRun {
         int port = Ports.next();
         PipedOutputStream input = new PipedOutputStream();
         System.setIn(new PipedInputStream(input));
+        // If the training thread began to initialize SLF4J, the broker could get a substitute for its logger, and fail.
+        EponaCli.setLoggingProperties();
+        LoggerFactory.getILoggerFactory();
         Thread.ofPlatform().name("epona-training").start(() -> {
             try (input) {
                 trainPlain(url("epona", List.of(port)), isLoaded ? LOAD_ROUNDS : 1);
