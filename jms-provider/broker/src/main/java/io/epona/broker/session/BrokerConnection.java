@@ -437,11 +437,12 @@ public final class BrokerConnection implements SendingClient {
 
     /**
      * A client does not await the sessions that it restores, nor a gateway that of its consumers, so their rejection
-     * would end the connection. The heap budget bounds them.
+     * would end the connection. The heap budget bounds them. Unused permits do not count, since a client that
+     * opens many sessions at once may get them only after its last request.
      */
     private void checkSessionCount(int number) throws RequestRejectedException {
         boolean isAwaited = !isResuming && !(isGateway() && number == GatewayClient.CONSUMER_SESSION);
-        if (isAwaited && sessions.size() + permits.count() >= CoreSettings.MAX_PER_CONNECTION) {
+        if (isAwaited && sessions.size() >= CoreSettings.MAX_PER_CONNECTION) {
             throw new RequestRejectedException(
                     ErrorCode.RESOURCES_EXHAUSTED,
                     "too many sessions on the connection, close some: limit=" + CoreSettings.MAX_PER_CONNECTION);

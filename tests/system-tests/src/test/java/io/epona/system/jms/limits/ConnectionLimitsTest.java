@@ -26,6 +26,11 @@ import jakarta.jms.Session;
 import java.net.URI;
 import java.util.Collections;
 import java.util.Enumeration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
@@ -67,6 +72,25 @@ class ConnectionLimitsTest extends JmsTest {
             try (MessageConsumer consumer = session.createConsumer(QUEUE)) {
                 assertNotNull(consumer.receive(TIMEOUT_MS));
             }
+        }
+    }
+
+    /** The permits that the broker grants arrive after the client's last request, and stay unused. */
+    @Test
+    void shouldAdmitAllSessionsUpToTheLimitAtOnce() throws Exception {
+        try (SlowLink link = new SlowLink(URI.create(uri()).getPort(), 50_000);
+                Connection connection =
+                        new EponaConnectionFactory("epona://127.0.0.1:" + link.port()).createConnection();
+                ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            Callable<Session> open = connection::createSession;
+
+            List<Future<Session>> opened = threads.invokeAll(Collections.nCopies(LIMIT, open));
+
+            assertEquals(
+                    0,
+                    opened.stream()
+                            .filter(each -> each.state() == Future.State.FAILED)
+                            .count());
         }
     }
 
