@@ -51,7 +51,10 @@ class ShardOutageTest extends ShardedJmsTest {
 
     @Test
     void shouldGoOnWithTheOtherShardAndReturnToThisOne() throws Exception {
-        send(connect(uri(0)).createSession(), REMOTE, null, "stored");
+        // If it stayed open, the report below could list it in the middle of its resume, without its session.
+        try (Connection earlier = connect(uri(0))) {
+            send(earlier.createSession(), REMOTE, null, "stored");
+        }
         stop(1);
         Connection connection = connect(uri(0) + SHORT_OUTAGE);
         Session session = connection.createSession();
